@@ -47,9 +47,11 @@ final class FromLeaderCodec {
             record.getInstallSnapshotBuilder()
                     .setStream(m.stream().value())
                     .setSnapshot(SnapshotCodec.record(m.snapshot()))
-                    .setSource(m.source().name());
+                    .setSource(m.source().name())
+                    .setConfirmed(m.confirmed());
         } else if (message instanceof Message.Quarantine m) {
             record.getQuarantineBuilder().setStream(m.stream().value()).setReason(m.reason());
+            m.of().ifPresent(of -> record.getQuarantineBuilder().setOf(proto(of)));
         } else if (message instanceof Message.HoldVote m) {
             record.getHoldVoteBuilder()
                     .setStream(m.stream().value())
@@ -115,7 +117,8 @@ final class FromLeaderCodec {
                 by,
                 stream(p.hasStream(), p.getStream()),
                 SnapshotCodec.snapshot(p.hasSnapshot(), p.getSnapshot()),
-                replica(p.hasSource(), p.getSource(), "source"));
+                replica(p.hasSource(), p.getSource(), "source"),
+                p.getConfirmed());
     }
 
     private static Message.Quarantine quarantine(Term term, LeaderId by, Proto.Quarantine p) {
@@ -123,7 +126,8 @@ final class FromLeaderCodec {
                 term,
                 by,
                 stream(p.hasStream(), p.getStream()),
-                text(p.hasReason(), p.getReason(), "reason"));
+                text(p.hasReason(), p.getReason(), "reason"),
+                optional(p.hasOf(), p.getOf(), of -> incarnation(true, of, "incarnation")));
     }
 
     private static Message.HoldVote holdVote(Term term, LeaderId by, Proto.HoldVote p) {

@@ -175,6 +175,7 @@ final class ResponseCodec {
         report.snapshot().ifPresent(s -> record.setSnapshot(SnapshotCodec.record(s)));
         if (report.restoring()) record.setRestoring(true);
         report.halted().ifPresent(record::setHalted);
+        record.setComparable(report.comparable());
         m.clock().ifPresent(clock -> record.setClock(clockReading(clock)));
         return record.build();
     }
@@ -322,7 +323,8 @@ final class ResponseCodec {
                                     p.getSnapshot(),
                                     s -> SnapshotCodec.snapshot(true, s)),
                             p.getRestoring(),
-                            p.hasHalted() ? Optional.of(p.getHalted()) : Optional.empty()),
+                            p.hasHalted() ? Optional.of(p.getHalted()) : Optional.empty(),
+                            p.getComparable()),
                     optional(p.hasClock(), p.getClock(), Header::clock));
         }
 

@@ -78,15 +78,17 @@ final class SnapshotCodec {
     }
 
     static Proto.Snapshot record(Snapshot snapshot) {
-        return Proto.Snapshot.newBuilder()
-                .setPosition(record(snapshot.position()))
-                .setChain(bytes(snapshot.chain()))
-                .setState(bytes(snapshot.state()))
-                .setStateVersion(snapshot.state().version())
-                .setContent(bytes(snapshot.content()))
-                .setChunks(snapshot.chunks())
-                .setBytes(snapshot.bytes())
-                .build();
+        Proto.Snapshot.Builder record =
+                Proto.Snapshot.newBuilder()
+                        .setPosition(record(snapshot.position()))
+                        .setChain(bytes(snapshot.chain()))
+                        .setState(bytes(snapshot.state()))
+                        .setStateVersion(snapshot.state().version())
+                        .setContent(bytes(snapshot.content()))
+                        .setChunks(snapshot.chunks())
+                        .setBytes(snapshot.bytes());
+        snapshot.copyOf().ifPresent(origin -> record.setCopyOf(origin.name()));
+        return record.build();
     }
 
     static Snapshot snapshot(boolean present, Proto.Snapshot p) {
@@ -100,7 +102,8 @@ final class SnapshotCodec {
                         version(p.hasStateVersion(), p.getStateVersion())),
                 digest(p.hasContent(), p.getContent(), "digest of the content"),
                 number(p.hasChunks(), p.getChunks(), "number of chunks"),
-                number(p.hasBytes(), p.getBytes(), "snapshot's size"));
+                number(p.hasBytes(), p.getBytes(), "snapshot's size"),
+                optional(p.hasCopyOf(), p.getCopyOf(), r -> replica(true, r, "snapshot's origin")));
     }
 
     static Proto.SnapshotId record(SnapshotId id) {

@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * @param acknowledged each voter's match index when its last stream was closed
  */
 public record History(
-        SortedMap<Index, SortedMap<ReplicaId, Fingerprint>> positions,
+        SortedMap<Index, SortedMap<ReplicaId, Witnessed>> positions,
         SortedMap<ReplicaId, Snapshot> held,
         SortedSet<ReplicaId> restored,
         SortedMap<ReplicaId, Integer> overrun,
@@ -42,12 +42,18 @@ public record History(
     /** This incarnation of the replica had stored all entries up to {@code match} durably. */
     record Acknowledged(Incarnation incarnation, Index match) {}
 
+    /**
+     * The digests that a replica reported about one position.
+     *
+     * @param witness the replica itself, or the replica that its state is an unconfirmed copy of
+     */
+    record Witnessed(Fingerprint fingerprint, ReplicaId witness) {}
+
     /** Adds a report of {@code by}. It completes an earlier report about the same position. */
-    History applied(ReplicaId by, Fingerprint fingerprint) {
-        SortedMap<Index, SortedMap<ReplicaId, Fingerprint>> more = new TreeMap<>(positions);
-        SortedMap<ReplicaId, Fingerprint> here = new TreeMap<>(at(fingerprint.index()));
-        Fingerprint before = here.get(by);
-        here.put(by, before == null ? fingerprint : fingerprint.or(before));
+    History applied(ReplicaId by, Fingerprint fingerprint, ReplicaId witness) {
+        SortedMap<Index, SortedMap<ReplicaId, Witnessed>> more = new TreeMap<>(positions);
+        SortedMap<ReplicaId, Witnessed> here = new TreeMap<>(at(fingerprint.index()));
+        here.put(by, completed(by, fingerprint, witness));
         more.put(fingerprint.index(), Collections.unmodifiableSortedMap(here));
         // A snapshot is reported when it is written, which may be many fingerprints later.
         Iterator<Index> oldest = more.keySet().iterator();
@@ -62,7 +68,7 @@ public record History(
         return held.values().stream().anyMatch(snapshot -> snapshot.index().equals(at));
     }
 
-    History holding(ReplicaId by, Snapshot snapshot) {
+    History holding(ReplicaId by, Snapshot snapshot, ReplicaId witness) {
         SortedMap<ReplicaId, Snapshot> more = new TreeMap<>(held);
         more.put(by, snapshot);
         return new History(
@@ -71,17 +77,17 @@ public record History(
                         restored,
                         overrun,
                         acknowledged)
-                .applied(by, snapshot.fingerprint());
+                .applied(by, snapshot.fingerprint(), witness);
     }
 
     /** Forgets everything that the replica reported, because it was rebuilt or damaged. */
     History without(ReplicaId replica) {
         SortedMap<ReplicaId, Snapshot> fewer = new TreeMap<>(held);
         fewer.remove(replica);
-        SortedMap<Index, SortedMap<ReplicaId, Fingerprint>> less = new TreeMap<>();
+        SortedMap<Index, SortedMap<ReplicaId, Witnessed>> less = new TreeMap<>();
         positions.forEach(
                 (index, all) -> {
-                    SortedMap<ReplicaId, Fingerprint> here = new TreeMap<>(all);
+                    SortedMap<ReplicaId, Witnessed> here = new TreeMap<>(all);
                     here.remove(replica);
                     if (!here.isEmpty()) less.put(index, Collections.unmodifiableSortedMap(here));
                 });
@@ -135,12 +141,17 @@ public record History(
         return last != null && last.incarnation().equals(incarnation) ? last.match() : Index.ZERO;
     }
 
-    SortedMap<ReplicaId, Fingerprint> at(Index index) {
+    SortedMap<ReplicaId, Witnessed> at(Index index) {
         return Optional.ofNullable(positions.get(index)).orElseGet(TreeMap::new);
     }
 
-    boolean isNew(ReplicaId by, Fingerprint fingerprint) {
-        Fingerprint known = at(fingerprint.index()).get(by);
-        return known == null || !fingerprint.or(known).equals(known);
+    boolean isNew(ReplicaId by, Fingerprint fingerprint, ReplicaId witness) {
+        return !completed(by, fingerprint, witness).equals(at(fingerprint.index()).get(by));
+    }
+
+    private Witnessed completed(ReplicaId by, Fingerprint fingerprint, ReplicaId witness) {
+        Witnessed known = at(fingerprint.index()).get(by);
+        return new Witnessed(
+                known == null ? fingerprint : fingerprint.or(known.fingerprint()), witness);
     }
 }

@@ -1,8 +1,8 @@
 package io.ringfence.protocol.leader;
 
-import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
+import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
@@ -13,7 +13,6 @@ import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -35,16 +34,18 @@ final class LeaderHistory {
         report.snapshot().ifPresent(s -> reported.add(s.fingerprint()));
         History history = r.history();
         SortedSet<Index> changed = new TreeSet<>();
+        ReplicaId witness =
+                report.snapshot().map(s -> rules.witness(from.replica(), s)).orElse(from.replica());
         for (Fingerprint f : reported) {
-            if (!history.isNew(from.replica(), f)) continue;
-            history = history.applied(from.replica(), f);
+            if (!history.isNew(from.replica(), f, witness)) continue;
+            history = history.applied(from.replica(), f, witness);
             changed.add(f.index());
         }
         boolean another =
                 report.snapshot().isPresent()
                         && !report.snapshot()
                                 .equals(Optional.ofNullable(history.held().get(from.replica())));
-        if (another) history = history.holding(from.replica(), report.snapshot().get());
+        if (another) history = history.holding(from.replica(), report.snapshot().get(), witness);
         if (changed.isEmpty() && !another) return false;
         step.become(r.with(history));
         for (Index index : changed) {
@@ -96,7 +97,7 @@ final class LeaderHistory {
                         + last.index()
                         + ": its data is an older copy, or its disk lost writes";
         step.act(new LeaderAction.Report(reason));
-        quarantine(step, p, reason);
+        quarantine(step, p, Optional.of(from.incarnation()), reason);
         return true;
     }
 
@@ -107,11 +108,13 @@ final class LeaderHistory {
     }
 
     private void checkDigests(LeaderStep step, Index index) {
-        SortedMap<ReplicaId, Fingerprint> here = step.replication().history().at(index);
-        List<ReplicaId> diverged = rules.diverged(here, rules.quorum(step.members()));
+        Witnesses here = Witnesses.at(rules, step, index);
+        if (!here.differ()) return;
+        List<ReplicaId> diverged = here.outvoted();
         for (ReplicaId each : diverged) quarantineDiverged(step, each, index);
-        if (diverged.isEmpty() && isContradictory(here)) {
-            step.act(new LeaderAction.Report(disagreement(index, here)));
+        if (diverged.isEmpty()) {
+            String differ = "replicas differ at " + index + ", and no quorum agrees:";
+            step.act(new LeaderAction.Report(differ + here.describe()));
         }
         if (diverged.contains(step.localReplica())) {
             String reason =
@@ -121,36 +124,18 @@ final class LeaderHistory {
         }
     }
 
-    private static String disagreement(Index index, SortedMap<ReplicaId, Fingerprint> here) {
-        StringBuilder text = new StringBuilder();
-        text.append("replicas differ at ").append(index).append(", and no quorum agrees:");
-        here.forEach(
-                (replica, reported) ->
-                        text.append(' ')
-                                .append(replica)
-                                .append(' ')
-                                .append(Describe.applied(reported)));
-        return text.toString();
-    }
-
-    private static boolean isContradictory(SortedMap<ReplicaId, Fingerprint> here) {
-        for (Fingerprint a : here.values()) {
-            for (Fingerprint b : here.values()) if (a.contradicts(b)) return true;
-        }
-        return false;
-    }
-
-    private void quarantineDiverged(LeaderStep step, ReplicaId replica, Index index) {
+    void quarantineDiverged(LeaderStep step, ReplicaId replica, Index index) {
         Replication r = step.replication();
         Progress p = r.progress().get(replica);
         String reason = replica + " differs at " + index + " from what a quorum applied";
         step.act(new LeaderAction.Report(reason));
-        quarantine(step, p, reason);
+        quarantine(step, p, p.standing().map(Standing::incarnation), reason);
         forget(step, replica);
     }
 
-    private static void quarantine(LeaderStep step, Progress p, String reason) {
+    private static void quarantine(
+            LeaderStep step, Progress p, Optional<Incarnation> of, String reason) {
         LeaderState s = step.state();
-        step.send(p.replica(), new Message.Quarantine(s.term(), s.id(), p.stream(), reason));
+        step.send(p.replica(), new Message.Quarantine(s.term(), s.id(), p.stream(), reason, of));
     }
 }

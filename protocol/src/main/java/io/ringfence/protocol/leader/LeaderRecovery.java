@@ -244,7 +244,8 @@ final class LeaderRecovery {
             counted.add(g.from().replica());
             commit = commit.max(g.commitIndex());
             if (g.snapshot().isPresent()) {
-                history = history.holding(g.from().replica(), g.snapshot().get());
+                ReplicaId witness = rules.witness(g.from().replica(), g.snapshot().get());
+                history = history.holding(g.from().replica(), g.snapshot().get(), witness);
             }
         }
         boolean localReplica = counted.contains(step.localReplica());

@@ -34,6 +34,7 @@ final class LeaderReplication {
     private final LeaderReads reads;
     private final LeaderSnapshots snapshots;
     private final LeaderHistory history;
+    private final LeaderComparisons comparisons;
     private final LeaderQuorum quorum;
     private final LeaderMembers members;
     private final LeaderEntries entries;
@@ -52,6 +53,7 @@ final class LeaderReplication {
         this.reads = reads;
         this.snapshots = snapshots;
         this.history = new LeaderHistory(rules);
+        this.comparisons = new LeaderComparisons(rules, history, entries);
         this.quorum = new LeaderQuorum(rules);
         this.members = members;
         this.entries = entries;
@@ -151,10 +153,7 @@ final class LeaderReplication {
         step.become(step.replication().with(opened.running(m.program())));
         boolean another = p.standing().isPresent() && !isSameIncarnation(p, m.from());
         history.onOpened(step, m.from().replica(), another || !m.from().isVoter());
-        // The log no longer has what follows the replica's last entry, so it needs a snapshot.
-        if (m.last().index().isBefore(log.base().index())) {
-            snapshots.fallBehind(step, m.from().replica());
-        }
+        snapshots.onOpened(step, m.from().replica(), m.last().index());
         advanceCommit(step);
         if (!step.state().phase().replicates()) return;
         entries.raiseVersion(step);
@@ -187,6 +186,10 @@ final class LeaderReplication {
         boolean changed = history.onReport(step, m.from(), m.report());
         if (!step.state().phase().replicates()) return;
         if (changed) snapshots.onHeld(step);
+        if (m.from().isVoter()) {
+            m.report().snapshot().ifPresent(s -> snapshots.onReported(step, m.from().replica(), s));
+        }
+        comparisons.onReport(step, m.from().replica(), m.report());
         if (!sound && quorum.isSound(step, m.from().replica())) openToRecovering(step);
         replicateTo(step, m.from().replica());
         LeaderAppends.fillDistant(step);
@@ -259,8 +262,8 @@ final class LeaderReplication {
 
     /**
      * Appends an entry that readmits a recovering voter, once that replica has all committed
-     * entries and has restored its state. The replica counts only after it confirms that this entry
-     * is committed, so a majority without it has committed the entry.
+     * entries and has computed the same state as the voters. The replica counts only after it
+     * confirms that this entry is committed, so a majority without it has committed the entry.
      */
     private void readmit(LeaderStep step, ReplicaId replica) {
         Replication r = step.replication();
@@ -284,7 +287,7 @@ final class LeaderReplication {
                         .readmissionOf(replica, r.founding())
                         .map(Readmission::incarnation)
                         .equals(Optional.of(standing.incarnation()));
-        if (named) return;
+        if (named || !comparisons.allowsReadmission(step, p)) return;
         entries.append(step, entry);
         for (Progress each : step.replication().progress().values()) LeaderAppends.fill(step, each);
     }
@@ -334,6 +337,7 @@ final class LeaderReplication {
         for (Progress p : step.replication().progress().values()) {
             checkTimeouts(step, p);
             snapshots.onTick(step, p.replica());
+            comparisons.onTick(step, p.replica());
         }
         LeaderMembers.forgetRemoved(step);
         entries.raiseVersion(step);

@@ -1,6 +1,5 @@
 package io.ringfence.protocol.leader;
 
-import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotSettings;
@@ -12,16 +11,13 @@ import io.ringfence.protocol.message.Message.InstallSnapshot;
 import io.ringfence.protocol.message.Response.SnapshotProgress;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeSet;
 
 /**
  * The leader's rules for snapshots. The leader offers one replica's snapshot to another replica
  * that needs it, and compacts its own log behind the replicas' snapshots.
  */
 final class LeaderSnapshots {
-    /** The check-quorum intervals to wait for the voters' digests, or for a stalled transfer. */
+    /** The check-quorum intervals to wait for a stalled commit or transfer. */
     static final int WAIT_INTERVALS = 2;
 
     private static final int DOUBLINGS_MAX = 20;
@@ -42,6 +38,20 @@ final class LeaderSnapshots {
         if (log.base().index().isAfter(Index.ZERO)) return true;
         Index newest = SnapshotPositions.newest(settings, log, Index.ZERO, log.lastId().index());
         return newest.isAfter(Index.ZERO) || !step.replication().history().held().isEmpty();
+    }
+
+    /** Offers a snapshot if the replica, whose log ends at {@code last}, cannot use the log. */
+    void onOpened(LeaderStep step, ReplicaId replica, Index last) {
+        Replication r = step.replication();
+        boolean startsOver =
+                last.equals(Index.ZERO)
+                        && !r.history().held().isEmpty()
+                        && rebuildsFromSnapshot(r.progress().get(replica));
+        if (startsOver || last.isBefore(r.log().base().index())) fallBehind(step, replica);
+    }
+
+    private boolean rebuildsFromSnapshot(Progress p) {
+        return rules.rebuildsFromSnapshot(p.standing().orElseThrow().incarnation());
     }
 
     /** The replica needs compacted entries, so it is offered a snapshot instead. */
@@ -68,7 +78,7 @@ final class LeaderSnapshots {
         }
         SnapshotCatchUp offered = catchUp.offered(best.snapshot, best.replica, step.now());
         step.become(step.replication().with(p.behind(offered)));
-        sendOffer(step, p, offered.offer().orElseThrow());
+        sendOffer(step, p, best.snapshot, best.replica);
     }
 
     private record Holder(ReplicaId replica, Snapshot snapshot) {}
@@ -94,42 +104,23 @@ final class LeaderSnapshots {
                         && LeaderQuorum.isResponsive(step, source)
                         && r.log().holds(h.snapshot.at())
                         && h.snapshot.index().isAfter(to.match());
-        long waited = step.now() - to.catchUp().orElseThrow().sinceMillis();
-        boolean mayWait = waited < WAIT_INTERVALS * step.settings().checkQuorumMillis();
-        return useful && isTrusted(step, h.snapshot, mayWait);
+        return useful && witnesses(step, h.snapshot).trust(h.snapshot, waitsForWitnesses(step, to));
     }
 
-    /** Whether the voters' digests allow another replica to install the snapshot. */
-    private boolean isTrusted(LeaderStep step, Snapshot snapshot, boolean mayWait) {
-        Replication r = step.replication();
-        SortedMap<ReplicaId, Fingerprint> here = r.history().at(snapshot.index());
-        Set<ReplicaId> agreeing = new TreeSet<>();
-        int open = 0;
-        boolean contradicted = false;
-        for (Progress p : r.progress().values()) {
-            if (step.members().voter(p.replica()).isEmpty()) continue;
-            Fingerprint reported = here.get(p.replica());
-            if (reported != null && reported.contradicts(snapshot.fingerprint())) {
-                contradicted = true;
-            } else if (reported != null && reported.state().equals(snapshot.state())) {
-                agreeing.add(p.replica());
-            } else if (mayStillReport(step, p, snapshot.index())) open++;
-        }
-        boolean vouched = rules.quorum(step.members()).isMetBy(agreeing);
-        return rules.mayResynchronise(vouched, contradicted, open > 0 && mayWait);
+    private Witnesses witnesses(LeaderStep step, Snapshot snapshot) {
+        return Witnesses.at(rules, step, snapshot.index());
     }
 
     /**
-     * Whether the replica may still report a digest at that index: it is, or may turn out to be, a
-     * voter that has the entry. A replica that has never responded to this leader, or has left the
-     * cluster, is assumed to be down.
+     * A second witness needs a committed snapshot marker. If nothing commits without the receiver,
+     * no witness will come, and the receiver gets an unconfirmed copy.
      */
-    private boolean mayStillReport(LeaderStep step, Progress p, Index at) {
-        if (!LeaderQuorum.isResponsive(step, p) || step.isGone(p.replica())) return false;
-        if (p.standing().isEmpty()) {
-            return step.now() - p.heardAtMillis() < step.settings().retransmitMillis();
-        }
-        return counts(step.replication(), p) && (!p.open() || !p.match().isBefore(at));
+    private boolean waitsForWitnesses(LeaderStep step, Progress to) {
+        long limitMillis = WAIT_INTERVALS * step.settings().checkQuorumMillis();
+        Replication r = step.replication();
+        return !counts(r, to)
+                || !r.hasUncommitted()
+                || LeaderStall.stalledMillis(step) < limitMillis;
     }
 
     private boolean counts(Replication r, Progress p) {
@@ -137,12 +128,19 @@ final class LeaderSnapshots {
                 && rules.acknowledgementCounts(p.standing().get(), r.membership().members());
     }
 
-    private static void sendOffer(LeaderStep step, Progress to, SnapshotCatchUp.Offer offer) {
+    private void sendOffer(LeaderStep step, Progress to, Snapshot snapshot, ReplicaId source) {
         LeaderState s = step.state();
+        boolean confirmed = witnesses(step, snapshot).confirm(snapshot);
         step.send(
                 to.replica(),
-                new InstallSnapshot(
-                        s.term(), s.id(), to.stream(), offer.snapshot(), offer.source()));
+                new InstallSnapshot(s.term(), s.id(), to.stream(), snapshot, source, confirmed));
+    }
+
+    /** Tells a replica that a quorum has confirmed its copy, so that it is a witness again. */
+    void onReported(LeaderStep step, ReplicaId replica, Snapshot snapshot) {
+        Progress p = step.replication().progress().get(replica);
+        if (snapshot.copyOf().isEmpty() || p.catchUp().isPresent()) return;
+        if (witnesses(step, snapshot).confirm(snapshot)) sendOffer(step, p, snapshot, replica);
     }
 
     /** Resends the offer, or switches to another source if the transfer has stalled. */
@@ -166,7 +164,7 @@ final class LeaderSnapshots {
             offer(step, p.behind(catchUp.without(offer.source())));
         } else if (now - offer.sentAtMillis() >= step.settings().retransmitMillis()) {
             step.become(step.replication().with(p.behind(catchUp.resent(now))));
-            sendOffer(step, p, offer);
+            sendOffer(step, p, offer.snapshot(), offer.source());
         }
     }
 
@@ -213,7 +211,8 @@ final class LeaderSnapshots {
             r = r.with(r.history().caughtUp(replica));
             step.become(r);
         }
-        if (p.catchUp().isEmpty()) return;
+        boolean startsOver = p.match().equals(Index.ZERO) && rebuildsFromSnapshot(p);
+        if (p.catchUp().isEmpty() || startsOver) return;
         SnapshotCatchUp.Offer offer = p.catchUp().get().offer().orElse(null);
         if (!p.match().isBefore(r.log().base().index())) {
             step.become(r.with(p.caughtUp()));
@@ -301,6 +300,6 @@ final class LeaderSnapshots {
     private boolean mayCompactBehind(LeaderStep step, Snapshot s) {
         Replication r = step.replication();
         boolean committed = r.log().holds(s.at()) && !s.index().isAfter(r.commitIndex());
-        return committed && (isFull(r) || isTrusted(step, s, true));
+        return committed && (isFull(r) || witnesses(step, s).trust(s, true));
     }
 }

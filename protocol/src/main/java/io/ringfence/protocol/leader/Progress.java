@@ -29,6 +29,8 @@ import java.util.Optional;
  * @param told the commit index that was last sent
  * @param program the mode and the versions that the replica reported in the handshake
  * @param halted the human-readable reason why its state machine has halted, if it has
+ * @param comparison whether a recovering replica has computed the same state as the voters
+ * @param markers present while the replica waits for a snapshot that all voters take
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -49,7 +51,18 @@ public record Progress(
         Optional<SnapshotCatchUp> catchUp,
         Index told,
         Program program,
-        Optional<String> halted) {
+        Optional<String> halted,
+        Comparison comparison,
+        Optional<MarkerSchedule> markers) {
+
+    /** The comparison of a recovering replica's state with the voters', on the current stream. */
+    public enum Comparison {
+        /** The replica is not recovering, or takes no snapshots. */
+        NONE,
+        PENDING,
+        EQUAL
+    }
+
     static Progress opening(ReplicaId replica, StreamId stream, long now) {
         return new Progress(
                 replica,
@@ -66,6 +79,8 @@ public record Progress(
                 Optional.empty(),
                 Index.ZERO,
                 Program.VOTER,
+                Optional.empty(),
+                Comparison.NONE,
                 Optional.empty());
     }
 
@@ -81,6 +96,8 @@ public record Progress(
                 .confirmed(Round.ZERO)
                 .catchUp(Optional.empty())
                 .told(Index.ZERO)
+                .comparison(Comparison.NONE)
+                .markers(Optional.empty())
                 .build();
     }
 
@@ -202,13 +219,26 @@ public record Progress(
         return with(next, Optional.of(now));
     }
 
-    /** Resumes log replication after a snapshot, and forgets the appends sent before it. */
+    /**
+     * Resumes log replication after a snapshot, and forgets the appends sent before it. The
+     * installed snapshot does not show what the replica computes, so a comparison starts over.
+     */
     Progress caughtUp() {
         return ProgressBuilder.builder(this)
                 .next(match.next())
                 .inFlight(List.of())
                 .catchUp(Optional.empty())
+                .comparison(comparison == Comparison.NONE ? comparison : Comparison.PENDING)
+                .markers(Optional.empty())
                 .build();
+    }
+
+    Progress with(Comparison now) {
+        return ProgressBuilder.builder(this).comparison(now).build();
+    }
+
+    Progress withMarkers(Optional<MarkerSchedule> now) {
+        return ProgressBuilder.builder(this).markers(now).build();
     }
 
     private Progress with(Index next, Optional<SnapshotCatchUp> catchUp) {

@@ -210,7 +210,7 @@ public final class Log {
     }
 
     /** The newest snapshot marker up to {@code last}; zero without one. */
-    Index newestMarker(Index last) {
+    public Index newestMarker(Index last) {
         NotedEntry n = NotedEntry.upTo(noted, last);
         while (n != null && !(n.content() instanceof Content.SnapshotMarker)) n = n.earlier();
         return n == null ? Index.ZERO : n.at().index();

@@ -4,7 +4,9 @@ import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
+import java.util.Optional;
 
 /**
  * Describes a snapshot: the state right after one entry. Its bytes are in the chunk store.
@@ -14,15 +16,38 @@ import io.ringfence.protocol.SnapshotId;
  * @param content the digest of all chunks in order
  * @param chunks the number of chunks, which are numbered from 0
  * @param bytes the total size of all chunks
+ * @param copyOf the replica from which this state, or an earlier one that it was computed from, was
+ *     copied before a quorum had confirmed it; empty otherwise (ADR 0059)
  */
 public record Snapshot(
-        LogPosition position, Digest chain, Digest state, Digest content, int chunks, long bytes) {
+        LogPosition position,
+        Digest chain,
+        Digest state,
+        Digest content,
+        int chunks,
+        long bytes,
+        Optional<ReplicaId> copyOf) {
     public Snapshot {
         boolean nowhere = position.id().equals(EntryId.ZERO);
         if (nowhere || chunks < 1 || bytes < 0 || bytes == Long.MAX_VALUE) {
             throw new IllegalArgumentException(
                     "no snapshot: of " + chunks + " chunks at " + position.id());
         }
+    }
+
+    /** A snapshot that is not an unconfirmed copy. */
+    public Snapshot(
+            LogPosition position,
+            Digest chain,
+            Digest state,
+            Digest content,
+            int chunks,
+            long bytes) {
+        this(position, chain, state, content, chunks, bytes, Optional.empty());
+    }
+
+    public Snapshot withCopyOf(Optional<ReplicaId> origin) {
+        return new Snapshot(position, chain, state, content, chunks, bytes, origin);
     }
 
     public SnapshotId id() {

@@ -151,19 +151,44 @@ public sealed interface Message
         }
     }
 
-    /** Offers a snapshot in place of compacted entries. Its chunks come from {@code source}. */
+    /**
+     * Offers a snapshot in place of compacted entries. Its chunks come from {@code source}.
+     *
+     * @param confirmed whether a quorum has computed that state. A replica that holds the snapshot
+     *     as an unconfirmed copy learns of the confirmation from such an offer. Older releases send
+     *     false
+     */
     record InstallSnapshot(
-            Term term, LeaderId leader, StreamId stream, Snapshot snapshot, ReplicaId source)
+            Term term,
+            LeaderId leader,
+            StreamId stream,
+            Snapshot snapshot,
+            ReplicaId source,
+            boolean confirmed)
             implements FromLeader {
+        public InstallSnapshot(
+                Term term, LeaderId leader, StreamId stream, Snapshot snapshot, ReplicaId source) {
+            this(term, leader, stream, snapshot, source, false);
+        }
+
         @Override
         public Boundary boundary() {
             return Boundary.SNAPSHOT;
         }
     }
 
-    /** The replica's state has diverged from the majority's. It is damaged, and must not vote. */
-    record Quarantine(Term term, LeaderId leader, StreamId stream, String reason)
+    /**
+     * The replica's state has diverged from the majority's. It is damaged, and must not vote.
+     *
+     * @param of the incarnation that the verdict is about; older releases name none
+     */
+    record Quarantine(
+            Term term, LeaderId leader, StreamId stream, String reason, Optional<Incarnation> of)
             implements FromLeader {
+        public Quarantine(Term term, LeaderId leader, StreamId stream, String reason) {
+            this(term, leader, stream, reason, Optional.empty());
+        }
+
         @Override
         public Boundary boundary() {
             return Boundary.DIGEST;

@@ -8,6 +8,7 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.log.LogLines;
 import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.log.Snapshot;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -117,6 +118,7 @@ public final class MessageLines {
             text.append(" applied=").append(Describe.applied(f));
         }
         report.snapshot().ifPresent(s -> text.append(" snapshot=").append(s.id()));
+        report.snapshot().flatMap(Snapshot::copyOf).ifPresent(r -> text.append(" copy-of=" + r));
         if (report.restoring()) text.append(" restoring");
         return text.toString();
     }
@@ -166,7 +168,8 @@ public final class MessageLines {
                     + " "
                     + LogLines.snapshot(m.snapshot())
                     + " source="
-                    + m.source();
+                    + m.source()
+                    + (m.confirmed() ? "" : " unconfirmed");
         }
         if (message instanceof Message.HoldVote m) {
             return "HoldVote term="

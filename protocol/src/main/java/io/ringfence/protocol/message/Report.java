@@ -14,16 +14,28 @@ import java.util.Optional;
  * @param restoring true until the state machine is restored from its snapshot, which may turn out
  *     to be damaged
  * @param halted the human-readable reason why the state machine has halted, if it has
+ * @param comparable whether a recovering replica takes snapshots, so that its state can be compared
+ *     before it is readmitted; false for older releases
  */
 public record Report(
         List<Fingerprint> fingerprints,
         Optional<Snapshot> snapshot,
         boolean restoring,
-        Optional<String> halted) {
+        Optional<String> halted,
+        boolean comparable) {
     public static final Report NONE = new Report(List.of(), Optional.empty());
 
     public Report {
         fingerprints = List.copyOf(fingerprints);
+    }
+
+    /** For a replica that is not recovering. */
+    public Report(
+            List<Fingerprint> fingerprints,
+            Optional<Snapshot> snapshot,
+            boolean restoring,
+            Optional<String> halted) {
+        this(fingerprints, snapshot, restoring, halted, false);
     }
 
     /** For a replica whose state machine is restored. */

@@ -210,8 +210,7 @@ final class ReplicaAppend {
                                 m.stream(),
                                 rules.match(m, after),
                                 m.round(),
-                                ReplicaSnapshots.report(
-                                        after, volatileState, m.entries().isEmpty()))));
+                                snapshots.report(after, volatileState, m.entries().isEmpty()))));
         return actions;
     }
 }

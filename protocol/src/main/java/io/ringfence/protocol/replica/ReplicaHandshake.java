@@ -36,7 +36,7 @@ final class ReplicaHandshake {
             return ReplicaRules.reject(
                     s, m.leader(), Boundary.HANDSHAKE, otherGroup(s, m.founding()));
         }
-        if (s.recovery().keeps()) {
+        if (s.recovery().keeps() || rules.staysOut(volatileState.verdicts())) {
             String reason = s.recovery().quarantine().orElseThrow();
             return ReplicaRules.reject(s, m.leader(), Boundary.HANDSHAKE, reason);
         }

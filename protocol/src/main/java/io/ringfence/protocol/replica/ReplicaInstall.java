@@ -4,6 +4,7 @@ import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderId;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.SnapshotSettings;
@@ -65,6 +66,8 @@ final class ReplicaInstall {
             return ReplicaRules.contradicted(s, volatileState, offered.at(), commit);
         }
         VolatileState heard = volatileState.leaderContact(Index.ZERO);
+        boolean own = s.snapshot().map(Snapshot::id).equals(Optional.of(offered.id()));
+        if (own && m.confirmed()) heard = heard.confirming(offered.id());
         if (rules.covers(s, commit(s, volatileState), offered.at())) {
             return acknowledgeCovered(s, heard, offered);
         }
@@ -78,7 +81,13 @@ final class ReplicaInstall {
         if (running.isPresent() && !rules.replacesTransfer(offered, running.get().snapshot())) {
             return Decision.act(new Action.Keep(heard));
         }
-        return startTransfer(s, heard, Transfer.start(offered, m.source(), heard.nowMillis()));
+        return startTransfer(s, heard, Transfer.start(copy(m), m.source(), heard.nowMillis()));
+    }
+
+    /** A copy of an unconfirmed snapshot names the replica that computed the state. */
+    private static Snapshot copy(InstallSnapshot m) {
+        ReplicaId origin = m.snapshot().copyOf().orElse(m.source());
+        return m.snapshot().withCopyOf(m.confirmed() ? Optional.empty() : Optional.of(origin));
     }
 
     private static Index commit(ReplicaState s, VolatileState volatileState) {
@@ -100,7 +109,7 @@ final class ReplicaInstall {
         return new Decision(List.of(), actions);
     }
 
-    private static Action acknowledged(ReplicaState s, VolatileState volatileState, Snapshot at) {
+    private Action acknowledged(ReplicaState s, VolatileState volatileState, Snapshot at) {
         return new Action.Reply(
                 new Response.Appended(
                         s.standing(),
@@ -109,7 +118,7 @@ final class ReplicaInstall {
                         volatileState.stream(),
                         at.index(),
                         Round.ZERO,
-                        ReplicaSnapshots.report(s, volatileState, true)));
+                        snapshots.report(s, volatileState, true)));
     }
 
     private Decision startTransfer(ReplicaState s, VolatileState volatileState, Transfer fresh) {

@@ -41,9 +41,8 @@ final class ReplicaRestore {
                 List.of(), idle ? List.of() : snapshots.applying(s, Index.ZERO, s.commitIndex()));
     }
 
-    /** Only a voter reports to the leader that it is restoring its state. */
     private static VolatileState markRestoring(ReplicaState s, VolatileState volatileState) {
-        return s.standing().isVoter() ? volatileState.restoring() : volatileState;
+        return s.takesSnapshots() ? volatileState.restoring() : volatileState;
     }
 
     /** A refused snapshot stays until the previous one proves intact: it may be the last. */
@@ -56,7 +55,7 @@ final class ReplicaRestore {
             actions.addAll(GroupRecovery.writeInitialState(s, s.pendingFirstEntry().get()));
             return actions;
         }
-        if (s.standing().isVoter()) actions.add(new Action.TakeFingerprint(newest.at()));
+        if (s.takesSnapshots()) actions.add(new Action.TakeFingerprint(newest.at()));
         if (ReplicaSnapshots.isApplySuspended(s, markRestoring(s, volatileState))) return actions;
         if (commit.isAfter(newest.index())) {
             actions.addAll(snapshots.applying(s, newest.index(), commit));
@@ -144,7 +143,7 @@ final class ReplicaRestore {
     /** Queues a fingerprint for the leader, or quarantines if it contradicts a refused snapshot. */
     Decision onFingerprint(ReplicaState s, VolatileState volatileState, FingerprintTaken m) {
         // Reports from before the quarantine no longer count.
-        if (!s.standing().isVoter()) return Decision.NOTHING;
+        if (!s.takesSnapshots()) return Decision.NOTHING;
         Optional<String> difference = snapshots.difference(s, m.fingerprint());
         if (difference.isPresent()) return ReplicaRules.quarantine(volatileState, difference.get());
         List<Action> actions = new ArrayList<>();

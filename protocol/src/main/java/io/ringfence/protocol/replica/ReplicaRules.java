@@ -10,6 +10,7 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.TermFence;
 import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.message.Local;
@@ -419,7 +420,15 @@ public final class ReplicaRules {
             return reply(
                     new Response.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
         }
-        return s.standing().isVoter() ? quarantine(volatileState, m.reason()) : Decision.NOTHING;
+        Standing me = s.standing();
+        if (!m.of().map(me.incarnation()::equals).orElse(me.isVoter())) return Decision.NOTHING;
+        VolatileState judged = volatileState.withVerdict();
+        if (!rules.staysOut(judged.verdicts())) return quarantine(judged, m.reason());
+        return quarantine(
+                judged,
+                m.reason()
+                        + ", although it was rebuilt before. It stays out until its node is"
+                        + " restarted: run the same deterministic state machine on all nodes");
     }
 
     /** Durably marks a damaged replica as recovering, so that its responses no longer count. */

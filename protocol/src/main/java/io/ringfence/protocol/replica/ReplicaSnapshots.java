@@ -3,6 +3,7 @@ package io.ringfence.protocol.replica;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.Snapshot;
@@ -80,8 +81,7 @@ final class ReplicaSnapshots {
     private List<Action> applying(ReplicaState s, Index from, Index to, Index snapshot) {
         List<Action> actions = new ArrayList<>();
         Index applied = Index.ZERO;
-        // A recovering replica takes no snapshots or digests, because its reports do not count.
-        if (s.standing().isVoter()) {
+        if (s.takesSnapshots()) {
             for (Index at : positions(snapshot, from, to)) {
                 actions.add(new Action.Apply(at));
                 EntryId id = s.log().idAt(at).orElseThrow();
@@ -126,7 +126,7 @@ final class ReplicaSnapshots {
         boolean newer =
                 s.snapshot().isEmpty() || s.snapshot().get().index().isBefore(taken.index());
         // A rebuild may have started meanwhile, and dropped the log behind this snapshot.
-        if (!newer || !s.standing().isVoter() || !s.log().holds(taken.at())) {
+        if (!newer || !s.takesSnapshots() || !s.log().holds(taken.at())) {
             return Decision.act(drop(s, volatileState, taken.index()));
         }
         Optional<String> difference = difference(s, taken.fingerprint());
@@ -139,13 +139,22 @@ final class ReplicaSnapshots {
         Index cut =
                 SnapshotPositions.compactionIndex(settings, s.log(), taken.index(), s.snapshot());
         EntryId base = s.log().idAt(cut).orElseThrow();
-        List<Event> events = List.of(new Event.SnapshotTaken(taken, base));
+        Snapshot recorded = taken.withCopyOf(copyOf(s, volatileState));
+        List<Event> events = List.of(new Event.SnapshotTaken(recorded, base));
         ReplicaState after = ReplicaRules.fold(s, events);
         return new Decision(
                 events,
                 List.of(
                         new Action.Keep(volatileState.withNewSnapshot()),
                         drop(after, volatileState, taken.index())));
+    }
+
+    /** A state that was computed from an unconfirmed copy is such a copy too. */
+    private static Optional<ReplicaId> copyOf(ReplicaState s, VolatileState volatileState) {
+        return s.snapshots()
+                .refused()
+                .or(() -> s.snapshot().map(volatileState::asConfirmed))
+                .flatMap(Snapshot::copyOf);
     }
 
     /** If a recomputed state differs from the refused snapshot, either one may be damaged. */
@@ -215,18 +224,34 @@ final class ReplicaSnapshots {
                                 reason)));
     }
 
-    /** A recovering replica reports only whether it can be readmitted. */
-    static Report report(ReplicaState s, VolatileState volatileState, boolean heartbeat) {
-        boolean unread = ReplicaDiskCheck.isAwaited(s, volatileState);
-        if (!s.standing().isVoter()) {
-            return unread ? new Report(List.of(), Optional.empty(), true) : Report.NONE;
-        }
+    Report report(ReplicaState s, VolatileState volatileState, boolean heartbeat) {
+        if (!s.standing().isVoter()) return recoveringReport(s, volatileState);
         VolatileState.PendingReport pending = volatileState.untold();
-        boolean withSnapshot = heartbeat || pending.snapshot();
+        List<Fingerprint> fingerprints = new ArrayList<>(pending.fingerprints());
+        // The previous snapshot may be the only one that this replica shares with the others.
+        if (pending.snapshot()) {
+            s.snapshots().before().ifPresent(before -> fingerprints.add(before.fingerprint()));
+        }
+        Optional<Snapshot> newest = s.snapshot().map(volatileState::asConfirmed);
+        // The snapshot tells the leader that the digests are those of a copy.
+        boolean ofCopy = !fingerprints.isEmpty() && newest.flatMap(Snapshot::copyOf).isPresent();
+        boolean unread = ReplicaDiskCheck.isAwaited(s, volatileState);
         return new Report(
-                pending.fingerprints(),
-                withSnapshot ? s.snapshot() : Optional.empty(),
+                fingerprints,
+                heartbeat || pending.snapshot() || ofCopy ? newest : Optional.empty(),
                 pending.restoring() || pending.halted().isPresent() || unread,
                 pending.halted());
+    }
+
+    /**
+     * A recovering replica reports only what its readmission depends on. A halted one has no state
+     * to compare, and neither has a group that takes no snapshots.
+     */
+    private Report recoveringReport(ReplicaState s, VolatileState volatileState) {
+        boolean comparable =
+                (settings.everyEntries() > 0 || s.snapshot().isPresent())
+                        && volatileState.halted().isEmpty();
+        boolean unread = ReplicaDiskCheck.isAwaited(s, volatileState);
+        return new Report(List.of(), s.snapshot(), unread, Optional.empty(), comparable);
     }
 }

@@ -167,6 +167,11 @@ public record ReplicaState(
         return voters;
     }
 
+    /** Whether the replica is a voter or is being rebuilt, and so keeps snapshots of its state. */
+    boolean takesSnapshots() {
+        return recovery.started() || standing().isVoter();
+    }
+
     /** Whether this is a recovery source: it has a log, but is in no group. */
     public boolean isRecoverySource() {
         return standing().kind() == Standing.Kind.UNFOUNDED && !log.isEmpty();

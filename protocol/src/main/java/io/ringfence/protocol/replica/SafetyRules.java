@@ -378,11 +378,35 @@ public class SafetyRules {
 
     /**
      * A replica must never receive a minority's state. Matching reports from a quorum suffice.
-     * Otherwise no report may contradict the snapshot, and no further report may be awaited.
+     * Otherwise no report may contradict the snapshot, and every voter that responds and has a
+     * state must have reported it.
      */
     public boolean mayResynchronise(
             boolean vouchedByQuorum, boolean contradicted, boolean awaited) {
         return vouchedByQuorum || (!contradicted && !awaited);
+    }
+
+    /** The replica that a snapshot is evidence of. A copy is never a second witness. */
+    public ReplicaId witness(ReplicaId holder, Snapshot snapshot) {
+        return snapshot.copyOf().orElse(holder);
+    }
+
+    /**
+     * A replica that was quarantined starts from the group's snapshot. From the log it might
+     * compute the same wrong state again.
+     */
+    public boolean rebuildsFromSnapshot(Incarnation incarnation) {
+        return incarnation.generation() > 0;
+    }
+
+    /** A rebuilt replica is readmitted only after it has computed the same state as the voters. */
+    public boolean mayReadmit(boolean comparisonPending) {
+        return !comparisonPending;
+    }
+
+    /** A process that differs for the second time has other rules. A rebuild would not help. */
+    boolean staysOut(int verdicts) {
+        return verdicts > 1;
     }
 
     /**

@@ -8,6 +8,7 @@ import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ import java.util.function.Predicate;
  * @param transfer the snapshot that is being received
  * @param untold what has yet to be reported to the leader
  * @param skipping which snapshots the replica skips at present
+ * @param confirmed the copied snapshot that a quorum has confirmed since it was recorded
+ * @param verdicts how often a leader has quarantined the replica since it started
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -41,7 +44,9 @@ public record VolatileState(
         PendingReport untold,
         Optional<SnapshotPins> snapshotPins,
         VoteHold voteHold,
-        SnapshotSkipping skipping) {
+        SnapshotSkipping skipping,
+        Optional<SnapshotId> confirmed,
+        int verdicts) {
     /** After a restart. */
     public static final VolatileState NONE =
             new VolatileState(Optional.empty(), Term.ZERO, StreamId.NONE, Index.ZERO, 0, 0);
@@ -101,7 +106,9 @@ public record VolatileState(
                 PendingReport.NONE,
                 Optional.empty(),
                 VoteHold.FORGOTTEN,
-                SnapshotSkipping.NONE);
+                SnapshotSkipping.NONE,
+                Optional.empty(),
+                0);
     }
 
     public VolatileState at(long now) {
@@ -148,6 +155,21 @@ public record VolatileState(
                 .transfer(Optional.empty())
                 .snapshotPins(Optional.empty())
                 .build();
+    }
+
+    VolatileState withVerdict() {
+        return VolatileStateBuilder.builder(this).verdicts(verdicts + 1).build();
+    }
+
+    VolatileState confirming(SnapshotId snapshot) {
+        return VolatileStateBuilder.builder(this).confirmed(Optional.of(snapshot)).build();
+    }
+
+    /** The snapshot, which no longer counts as a copy if a quorum has confirmed it. */
+    Snapshot asConfirmed(Snapshot recorded) {
+        return confirmed.equals(Optional.of(recorded.id()))
+                ? recorded.withCopyOf(Optional.empty())
+                : recorded;
     }
 
     VolatileState withVoteHold(VoteHold now) {

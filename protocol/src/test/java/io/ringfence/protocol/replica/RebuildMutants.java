@@ -1,6 +1,8 @@
 package io.ringfence.protocol.replica;
 
+import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Snapshot;
 
 /** Mutants that each disable one of the rules for snapshot transfers and rebuilds. */
@@ -28,6 +30,47 @@ final class RebuildMutants {
                 @Override
                 public Index compactionLimit(Index wanted, Index localSnapshot) {
                     return wanted;
+                }
+            };
+
+    static final SafetyRules LONE_SNAPSHOT_OFFERED =
+            new SafetyRules() {
+                @Override
+                public boolean mayResynchronise(
+                        boolean vouchedByQuorum, boolean contradicted, boolean awaited) {
+                    return vouchedByQuorum || !contradicted;
+                }
+            };
+
+    static final SafetyRules COPY_IS_A_WITNESS =
+            new SafetyRules() {
+                @Override
+                public ReplicaId witness(ReplicaId holder, Snapshot snapshot) {
+                    return holder;
+                }
+            };
+
+    static final SafetyRules REBUILT_FROM_THE_LOG =
+            new SafetyRules() {
+                @Override
+                public boolean rebuildsFromSnapshot(Incarnation incarnation) {
+                    return false;
+                }
+            };
+
+    static final SafetyRules READMITTED_UNCOMPARED =
+            new SafetyRules() {
+                @Override
+                public boolean mayReadmit(boolean comparisonPending) {
+                    return true;
+                }
+            };
+
+    static final SafetyRules REBUILT_FOR_EVER =
+            new SafetyRules() {
+                @Override
+                boolean staysOut(int verdicts) {
+                    return false;
                 }
             };
 }

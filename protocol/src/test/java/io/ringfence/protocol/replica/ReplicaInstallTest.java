@@ -46,7 +46,7 @@ class ReplicaInstallTest {
     private final ReplicaScene r2 = takingAndFollowing(5, "1/1 1/2 1/3", 2);
 
     private static Message.InstallSnapshot offer(Snapshot snapshot, ReplicaId source) {
-        return new Message.InstallSnapshot(Term.of(5), L1, new StreamId(1), snapshot, source);
+        return new Message.InstallSnapshot(Term.of(5), L1, new StreamId(1), snapshot, source, true);
     }
 
     private static SnapshotChunkMessage.ChunkFetched piece(long term, SnapshotId id, int chunk) {
@@ -226,7 +226,7 @@ class ReplicaInstallTest {
     }
 
     @Test
-    @DisplayName("N8 A newer offer starts over, an older one is late")
+    @DisplayName("N8 A newer offer starts over")
     void aNewerOfferStartsOver() {
         fetching();
         Snapshot newer = snapshot("5/13");

@@ -84,12 +84,11 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    void aRecoveringReplicaTakesNoSnapshots() {
+    void aReplicaThatIsBeingRebuiltTakesSnapshots() {
         ReplicaScene r2 = ReplicaScene.taking(Replicas.recovering(R2, 1));
         r2.on(ReplicaScene.open(1, L1, 1)).on(append(1, L1, "0/0", SIX, 6));
-        assertThat(r2.actions(Action.Apply.class)).containsExactly(new Action.Apply(Index.of(6)));
-        assertThat(r2.actions(Action.TakeSnapshot.class)).isEmpty();
-        assertThat(r2.actions(Action.TakeFingerprint.class)).isEmpty();
+        assertThat(r2.actions(Action.TakeSnapshot.class))
+                .containsExactly(new Action.TakeSnapshot(r2.state().log().position(Index.of(4))));
     }
 
     @Test
@@ -267,11 +266,12 @@ class ReplicaSnapshotsTest {
     }
 
     @Test
-    void aRecoveringReplicaReportsNothing() {
+    void aRecoveringReplicaReportsNoDigestsButOffersAComparison() {
         ReplicaScene r2 = ReplicaScene.taking(Replicas.recovering(R2, 1));
         r2.on(new Local.FingerprintTaken(snapshot("1/4").fingerprint()));
         r2.on(ReplicaScene.open(1, L1, 1)).on(append(1, L1, "0/0", SIX, 6));
-        assertThat(reported(r2)).isEqualTo(Report.NONE);
+        assertThat(reported(r2))
+                .isEqualTo(new Report(List.of(), Optional.empty(), false, Optional.empty(), true));
     }
 
     private static Report reported(ReplicaScene scene) {
