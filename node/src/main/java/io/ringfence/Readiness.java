@@ -36,6 +36,9 @@ public record Readiness(boolean ready, String reason) {
                     switch (role) {
                         case LEARNER -> "a learner";
                         case RECOVERING -> "recovering";
+                        case QUARANTINED ->
+                                "quarantined"
+                                        + status.quarantine().map(why -> ": " + why).orElse("");
                         default -> status.role();
                     };
             return Optional.of(

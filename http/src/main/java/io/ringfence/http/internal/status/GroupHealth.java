@@ -59,6 +59,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
         Optional<Members> members = members(replicas).map(NamedMembers::members);
         if (members.isPresent()) {
             return of(members.get(), sound(replicas), serving)
+                    .degradedBy("Quarantined", quarantined(replicas))
                     .degradedBy("Halted", halted(replicas))
                     .degradedBy("Snapshots fail", failingSnapshots(replicas))
                     .warning(clock(replicas).map(ClockStatus::warnings).orElse(List.of()));
@@ -88,6 +89,14 @@ record GroupHealth(State state, String summary, List<String> missing) {
                                 voters.size(),
                                 outlook(spare, missing.isEmpty()));
         return new GroupHealth(state, summary, missing);
+    }
+
+    /** Each quarantined replica that responds, with the reason. */
+    private static List<String> quarantined(List<ReplicaStatus> replicas) {
+        return replicas.stream()
+                .filter(each -> each.reachable() && each.quarantine().isPresent())
+                .map(each -> each.replica() + " (" + each.quarantine().orElseThrow() + ")")
+                .toList();
     }
 
     /** Replicas that store entries and vote, but cannot apply the entries. */
