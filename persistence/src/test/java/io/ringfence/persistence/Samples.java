@@ -331,6 +331,24 @@ public final class Samples {
                 "InstallSnapshot-version",
                 new Message.InstallSnapshot(TERM, L1, STREAM, VERSIONED, R2));
         DataFormatSamples.addMessages(all);
+        Optional<Snapshot> copy = Optional.of(SNAPSHOT.withCopyOf(Optional.of(R1)));
+        all.put(
+                "Appended-comparable",
+                new Response.Appended(
+                        PATIENT,
+                        TERM,
+                        L1,
+                        STREAM,
+                        Index.of(45),
+                        ROUND,
+                        new Report(List.of(), copy, false, Optional.empty(), true)));
+        all.put(
+                "InstallSnapshot-confirmed",
+                new Message.InstallSnapshot(TERM, L1, STREAM, SNAPSHOT, R2, true));
+        all.put(
+                "Quarantine-of",
+                new Message.Quarantine(
+                        TERM, L1, STREAM, "it differs", Optional.of(PATIENT.incarnation())));
         all.put(
                 "Appended-halted",
                 new Response.Appended(

@@ -121,7 +121,9 @@ class BalanceActorTest {
                         none.untold(),
                         none.snapshotPins(),
                         none.voteHold(),
-                        none.skipping());
+                        none.skipping(),
+                        none.confirmed(),
+                        none.verdicts());
         PublishedState published = new PublishedState();
         published.replica(new PublishedState.View(ReplicaState.blank(R1), led, EntryId.ZERO));
         published.serving(new ServingState.Serving(Term.of(1)));
