@@ -3,6 +3,9 @@ package io.ringfence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.CoordinatedShutdown;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.persistence.MemoryChunks;
 import io.ringfence.protocol.replica.Event;
@@ -14,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -123,6 +127,71 @@ class DivergenceTest {
 
         late.complete(null);
         assertHomeIsRebuilt(COMMANDS);
+    }
+
+    @Test
+    @Tag("ci")
+    @DisplayName("N11 another apply: the replica gets the majority's state, and later stays out")
+    void aReplicaWithAnotherApplyIsRebuiltOnce() {
+        for (int i = 0; i < 3; i++) {
+            written.add(new ConcurrentLinkedQueue<>());
+            disks.get(i).watch(written.get(i)::add);
+            nodes.add(startWithLongLog(i, new Counter()));
+        }
+        nodes.forEach(node -> node.join(nodes.get(0)));
+        TestNode r1 = nodes.get(0);
+        r1.awaitMembersUp(3);
+        r1.lead().done("1290");
+        r1.awaitCaughtUp();
+
+        TestNode r3 = restartThird(new Counter(false, sum -> sum, sum -> sum + 10));
+        r3.await(() -> assertThat(r3.local()).isEqualTo(1300));
+        snapshot();
+        r3.await(() -> assertThat(written(2, Event.Rebuilt.class)).hasSize(1));
+        r3.await(() -> assertThat(readiness(r3).ready()).isTrue());
+        assertThat(r3.local()).isEqualTo(1290);
+
+        r1.done("10");
+        snapshot();
+        r3.await(() -> assertThat(readiness(r3).reason()).contains("differs at", "It stays out"));
+        assertThat(r1.done("10")).isEqualTo(1310);
+        snapshot();
+        assertThat(readiness(r3).ready()).isFalse();
+        assertThat(r3.group().query("get", Consistency.LOCAL, TestNode.TIMEOUT))
+                .succeedsWithin(TestNode.TIMEOUT)
+                .isInstanceOf(Outcome.Rejected.class);
+        assertThat(written(2, Event.RebuildStarted.class)).hasSize(1);
+
+        TestNode corrected = restartThird(new Counter());
+        corrected.await(() -> assertThat(readiness(corrected).ready()).isTrue());
+        assertThat(corrected.local()).isEqualTo(1310);
+        assertUntouched(0);
+        assertUntouched(1);
+    }
+
+    /** The log reaches back to its first entry, so a rebuild could replay all of it. */
+    private TestNode startWithLongLog(int i, Counter machine) {
+        Config longLog =
+                ConfigFactory.parseString(
+                        "ringfence.snapshots { every-entries = 1000, tail-entries = 1000 }");
+        return TestNode.start(VOTERS[i], disks.get(i), machine, longLog, VOTERS);
+    }
+
+    private TestNode restartThird(Counter machine) {
+        nodes.get(2).leave();
+        nodes.get(2).close();
+        nodes.set(2, startWithLongLog(2, machine).join(nodes.get(0)));
+        return nodes.get(2);
+    }
+
+    private void snapshot() {
+        assertThat(nodes.get(0).group().snapshot(TestNode.TIMEOUT))
+                .succeedsWithin(TestNode.TIMEOUT)
+                .isInstanceOf(Outcome.Done.class);
+    }
+
+    private static Readiness readiness(TestNode node) {
+        return Readiness.of(node.group().serving(), node.status());
     }
 
     private void assertHomeIsRebuilt(long done) {

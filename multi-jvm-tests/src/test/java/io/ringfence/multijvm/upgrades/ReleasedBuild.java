@@ -31,7 +31,7 @@ public record ReleasedBuild(Path root) {
     private static final Duration OPERATOR = Duration.ofSeconds(60);
 
     /** Skips the test where there is no history to build it from. */
-    static ReleasedBuild get() throws IOException {
+    public static ReleasedBuild get() throws IOException {
         return of(COMMIT);
     }
 

@@ -299,7 +299,7 @@ class ReplicaActorTest {
         Response offered =
                 r1.send(
                         new Message.InstallSnapshot(
-                                Term.of(1), L1, new StreamId(1), whole, ReplicaId.of("r2")));
+                                Term.of(1), L1, new StreamId(1), whole, ReplicaId.of("r2"), true));
         assertThat(offered).isInstanceOf(Response.SnapshotProgress.class);
         r1.leader().awaitAssert(() -> assertThat(r1.disk().isWriting()).isTrue());
         r1.leader().expectNoMessage();

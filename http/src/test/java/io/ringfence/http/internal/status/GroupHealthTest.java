@@ -41,6 +41,16 @@ class GroupHealthTest {
     }
 
     @Test
+    void aQuarantinedReplicaIsNamedWithTheReason() {
+        assertHealth(
+                List.of(R1, R2, Replicas.patient("r3", "it differs at 20", 1, 2)),
+                State.DEGRADED,
+                "Degraded: 2 of 3 replicas, one more loss stops writes. Quarantined: r3 (it differs"
+                    + " at 20)",
+                "r3");
+    }
+
+    @Test
     void aWrongClockIsAWarningThatLeavesTheStateAlone() {
         String warning = "the clock of r3 is 30 days ahead of the agreed time";
         ClockStatus clock = new ClockStatus(1, 1, Map.of(), List.of(warning));
