@@ -45,6 +45,14 @@ class HeldLeaseTest {
     }
 
     @Test
+    void theHolderGivesUpAHundredthOfTheTtl() {
+        try (HeldLease lease =
+                client.hold("drift", "a", Duration.ofHours(10), () -> {}).orElseThrow()) {
+            assertThat(lease.left()).isBetween(Duration.ofHours(9), Duration.ofMinutes(594));
+        }
+    }
+
+    @Test
     void aLeaseIsRenewedUntilItIsClosed() throws InterruptedException {
         try (HeldLease lease = hold("renewed")) {
             Optional<EntryId> token = lease.token();

@@ -1,7 +1,6 @@
 package io.ringfence.internal.leader;
 
 import io.ringfence.protocol.leader.ClockReport;
-import io.ringfence.protocol.leader.LeaderState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +25,9 @@ final class ClockMonitor {
     }
 
     /** Call after each tick. Returns the current warnings. */
-    List<String> check(LeaderState state, Logger log) {
-        long nowMillis = state.clock().nowMillis();
+    List<String> check(long nowMillis, Optional<ClockReport> report, Logger log) {
         if (nowMillis >= nextCheckMillis) {
             nextCheckMillis = nowMillis + INTERVAL_MILLIS;
-            Optional<ClockReport> report = ClockReport.of(state);
             report.ifPresent(now -> update(now.warnings(), log));
         }
         return List.copyOf(warnings.values());

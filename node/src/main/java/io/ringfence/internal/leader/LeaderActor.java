@@ -53,6 +53,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.leader.ClockReport;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderDecision;
 import io.ringfence.protocol.leader.LeaderRules;
@@ -400,9 +401,10 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private Behavior<LeaderMessage> onWake() {
         Behavior<LeaderMessage> next = decide(shared.timers().tick());
         ticks.afterTick(requests.isEmpty() && !drain.started() && rules.isIdle(state));
-        shared.published().clockWarnings(clocks.check(state, logger()));
+        long nowMillis = state.clock().nowMillis();
+        shared.published().clockWarnings(clocks.check(nowMillis, ClockReport.of(state), logger()));
         // The announcement may have been lost, or have arrived before the node's router started.
-        if (state.clock().nowMillis() - announcedAtMillis >= reannounceMillis) {
+        if (nowMillis - announcedAtMillis >= reannounceMillis) {
             announce(state.serving());
             reannounceMillis = REANNOUNCE_MILLIS;
         }

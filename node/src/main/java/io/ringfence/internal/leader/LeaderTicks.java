@@ -29,6 +29,8 @@ final class LeaderTicks {
     private final Timers clock;
     private final Ticks<LeaderMessage> regular;
     private boolean flushScheduled;
+
+    /** When the timer that {@link TimerDue} is scheduled for is due, on the monotonic clock. */
     private OptionalLong wakeAtMillis = OptionalLong.empty();
 
     LeaderTicks(TimerScheduler<LeaderMessage> timers, GroupContext shared) {
@@ -65,13 +67,12 @@ final class LeaderTicks {
             timers.startSingleTimer(new FlushPending(), FLUSH);
         }
         OptionalLong next = draining ? OptionalLong.empty() : LeaderRules.wakeAtMillis(state);
-        if (next.isEmpty()
-                || (wakeAtMillis.isPresent() && wakeAtMillis.getAsLong() <= next.getAsLong())) {
-            return;
-        }
-        wakeAtMillis = next;
-        long now = LeaderRules.timeMillis(state) + clock.nowMillis() - state.clock().nowMillis();
-        long delay = Math.max(0, Math.min(next.getAsLong() - now, DELAY_MILLIS_MAX));
+        if (next.isEmpty()) return;
+        // A step of the replicated clock brings the same timer closer.
+        long due = state.clock().nowMillis() + next.getAsLong() - LeaderRules.timeMillis(state);
+        if (wakeAtMillis.isPresent() && wakeAtMillis.getAsLong() <= due) return;
+        wakeAtMillis = OptionalLong.of(due);
+        long delay = Math.max(0, Math.min(due - clock.nowMillis(), DELAY_MILLIS_MAX));
         timers.startSingleTimer(new TimerDue(), Duration.ofMillis(delay));
     }
 

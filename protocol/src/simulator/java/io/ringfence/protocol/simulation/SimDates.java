@@ -47,9 +47,10 @@ final class SimDates implements SimFeature {
         for (Runnable event : events) if (chance.nextInt(RARITY) == 0) event.run();
     }
 
-    /** From seconds to a month, with each order of magnitude about equally likely. */
+    /** Up to a month. Half of the results are spread over all orders of magnitude, from seconds. */
     static long longMillis(SplittableRandom chance) {
-        return chance.nextLong(TimeLedger.TTL_MILLIS, MONTH_MILLIS >> chance.nextInt(19));
+        long most = chance.nextBoolean() ? MONTH_MILLIS : MONTH_MILLIS >> chance.nextInt(19);
+        return chance.nextLong(TimeLedger.TTL_MILLIS, most);
     }
 
     private void switchOff() {
