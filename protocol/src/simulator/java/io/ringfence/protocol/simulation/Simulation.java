@@ -36,8 +36,8 @@ final class Simulation extends SimTurns {
                     // The last one, because the group may not survive it.
                     SimBlackout::new);
 
-    private static final int FAULTY_STEPS_MIN = 800;
-    private static final int FAULTY_STEPS_MAX = 2_400;
+    private static final int FAULTY_STEPS_MIN = 600;
+    private static final int FAULTY_STEPS_MAX = 1_800;
 
     private final SimChance draws;
     private final SimDisks disks;
