@@ -329,9 +329,14 @@ final class LeaderReplication {
     }
 
     void onTick(LeaderStep step) {
-        Optional<String> lost = quorum.lost(step).or(() -> LeaderStall.reason(step, rules));
+        Optional<String> lost = quorum.lost(step);
         if (lost.isPresent()) {
             LocalReplicaFailure.stepDown(step, lost.get());
+            return;
+        }
+        Optional<String> stalled = LeaderStall.reason(step, rules);
+        if (stalled.isPresent()) {
+            LocalReplicaFailure.stepDownStalled(step, stalled.get());
             return;
         }
         for (Progress p : step.replication().progress().values()) {

@@ -2,7 +2,6 @@ package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
-import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.message.LogSummary;
@@ -16,8 +15,9 @@ import java.util.TreeSet;
 /**
  * Decides when to transfer leadership because the local replica cannot write: once a quorum of the
  * other replicas has written an entry that it lacks. After several attempts one other replica is
- * enough, as long as a quorum responds. If no replica can write, for example because all share a
- * full disk, the leader stays, since no other node would do better.
+ * enough, because that replica may reach a majority that this leader cannot. If no replica can
+ * write, for example because all share a full disk, the leader stays, since no other node would do
+ * better.
  */
 final class LocalReplicaFailure {
     static final int ATTEMPTS = 2;
@@ -30,22 +30,35 @@ final class LocalReplicaFailure {
         else step.stepDown(reason);
     }
 
-    /** Whether a majority of other replicas has the entry that the local replica lacks. */
+    /**
+     * Steps down after a stall, and transfers leadership if another voter has the whole log.
+     * Otherwise this leader would be elected again by the same voters, which would block the
+     * candidates of a majority that it cannot reach.
+     */
+    static void stepDownStalled(LeaderStep step, String reason) {
+        Index last = step.replication().log().lastId().index();
+        if (othersWith(step, last).isEmpty()) stepDown(step, reason);
+        else step.handOver(reason);
+    }
+
+    /** Whether enough other replicas have the entry that the local replica lacks. */
     private static boolean othersWrite(LeaderStep step) {
         if (!step.state().phase().replicates()) return othersVote(step);
-        Set<ReplicaId> answering = new TreeSet<>();
-        Set<ReplicaId> writing = new TreeSet<>();
+        Set<ReplicaId> writing = othersWith(step, lacking(step));
+        boolean repeated = step.state().retryState().failures() >= ATTEMPTS;
+        return repeated ? !writing.isEmpty() : step.members().quorum().isMetBy(writing);
+    }
+
+    /** The other voters that respond, and have the log up to that index. */
+    private static Set<ReplicaId> othersWith(LeaderStep step, Index index) {
+        Set<ReplicaId> others = new TreeSet<>();
         for (Progress p : step.replication().progress().values()) {
             boolean voter = p.standing().filter(by -> isVoter(step, by)).isPresent();
             boolean counts = voter && LeaderQuorum.isResponsive(step, p);
-            if (!counts || p.replica().equals(step.localReplica())) continue;
-            answering.add(p.replica());
-            if (!p.match().isBefore(lacking(step))) writing.add(p.replica());
+            if (counts && !p.match().isBefore(index)) others.add(p.replica());
         }
-        Quorum majority = step.members().quorum();
-        boolean repeated = step.state().retryState().failures() >= ATTEMPTS;
-        boolean enough = repeated ? !writing.isEmpty() : majority.isMetBy(writing);
-        return enough && majority.isMetBy(answering);
+        others.remove(step.localReplica());
+        return others;
     }
 
     /** Learners do not count, because they cannot form a quorum. */

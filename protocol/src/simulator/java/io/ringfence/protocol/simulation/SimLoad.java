@@ -1,6 +1,9 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.protocol.Term;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 
 /**
  * The clients of a run. During the faulty phase they send requests of every kind to any node that
@@ -16,6 +19,7 @@ final class SimLoad implements SimFeature {
     private final SplittableRandom chance;
     private final int requestPercent;
     private final boolean promotes;
+    private final Set<Term> epochs = new TreeSet<>();
     private int steps;
 
     SimLoad(Simulation run) {
@@ -33,7 +37,9 @@ final class SimLoad implements SimFeature {
     public void onFaultyStep() {
         for (SimNode n : run.nodes()) {
             if (!takesRequests(n)) continue;
-            if (chance.nextInt(100) < requestPercent) request(n);
+            // Requests wait in the routers until a leader serves.
+            boolean fresh = n.serves() && epochs.add(n.leader.term());
+            if (fresh || chance.nextInt(100) < requestPercent) request(n);
             if (run.settings().leaseMillis() > 0 && chance.nextInt(8) == 0) readByLease(n);
             if (promotes && chance.nextInt(60) == 0) run.promote(n);
         }

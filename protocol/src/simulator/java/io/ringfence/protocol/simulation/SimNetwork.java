@@ -1,5 +1,6 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ final class SimNetwork {
     private void post(SimCluster.Packet p) {
         Link link = new Link(world.node(p.from()), world.node(p.to()), p.toLeader());
         long now = turns.time().millis();
-        long arrival = now + latencyMillis() - (link.from() == link.to() ? 1 : 0);
+        long arrival = now + (link.from() == link.to() ? localMillis(p) : latencyMillis());
         if (p.message() instanceof Response answer && link.from().up) {
             arrival += writeLeftMillis(link.from());
             answered(link.from(), answer);
@@ -96,6 +97,14 @@ final class SimNetwork {
         if (happens(weather.latePercent())) arrival += lateMillis();
         else arrival = arrivals.merge(link, arrival, Math::max);
         turns.in(arrival - now, () -> arrive(p));
+    }
+
+    /** A replica reads its log from memory. */
+    private long localMillis(SimCluster.Packet p) {
+        boolean reads =
+                p.message() instanceof Message.FetchLog
+                        || p.message() instanceof Response.LogFetched;
+        return reads && weather.equals(Weather.FINE) ? 0 : latencyMillis() - 1;
     }
 
     private long lateMillis() {

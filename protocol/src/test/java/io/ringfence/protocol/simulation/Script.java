@@ -357,7 +357,7 @@ final class Script {
     /** Advances time and delivers packets, until a leader serves and the cluster is idle. */
     private void settle() {
         for (int round = 0; round < 500; round++) {
-            for (int i = 0; !world.network().isEmpty() && i < 1_000; i++) {
+            for (int i = 0; !world.network().isEmpty() && i < 200; i++) {
                 world.deliver(world.take(0));
             }
             workAll();
