@@ -35,6 +35,7 @@ import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.message.Response;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -77,6 +78,7 @@ class WireSerializerTest {
         samples.add(new ReplicaMessage.Deliver(leader.getRef(), Messages.probe()));
         samples.add(new ReplicaMessage.DeliverChunk(Messages.piece()));
         samples.add(new LeaderMessage.Answered(answer()));
+        samples.add(new LeaderMessage.Answered(answerAfterClockStep()));
         samples.add(new LeaderMessage.Submit(1, payload, Optional.empty(), router.getRef()));
         samples.add(new LeaderMessage.Submit(2, payload, Optional.of(SESSION), router.getRef()));
         samples.add(new LeaderMessage.OpenSession(6, router.getRef()));
@@ -154,6 +156,14 @@ class WireSerializerTest {
         Standing from =
                 new Standing(ReplicaId.of("r1"), Incarnation.first("i"), Standing.Kind.VOTER);
         return new Response.VoteTaken(from, Term.of(2), ReplicaFixture.L1, ReplicaFixture.L2);
+    }
+
+    private static Response answerAfterClockStep() {
+        EntryId at = EntryId.of(2, 7);
+        LogPosition base =
+                new LogPosition(at, 9_000, 0, List.of(), Optional.empty(), 1, List.of(), 3, 800);
+        return new Response.FetchMismatch(
+                answer().from(), Term.of(2), ReplicaFixture.L1, at, at.index(), base);
     }
 
     private static List<Outcome<Payload>> outcomes() {
