@@ -9,9 +9,28 @@ import java.util.List;
  * @param timers the number of timers that have not fired
  * @param timersLateMillis how long the earliest of them is overdue; 0 when none is due
  * @param outboxes those that contain events or have a handler on that node, by name
+ * @param overdueTasks of that node, in any kind of group; the oldest first
  */
-public record EffectsStatus(long timers, long timersLateMillis, List<OutboxStatus> outboxes) {
+public record EffectsStatus(
+        long timers,
+        long timersLateMillis,
+        List<OutboxStatus> outboxes,
+        List<OverdueTask> overdueTasks) {
+    /**
+     * A run of a {@link LeaderTask} that has not returned, although its epoch ended more than
+     * {@code ringfence.outbox.slow-call} ago.
+     *
+     * @param ageMillis since the epoch ended
+     */
+    public record OverdueTask(String name, long ageMillis) {}
+
     public EffectsStatus {
         outboxes = List.copyOf(outboxes);
+        overdueTasks = List.copyOf(overdueTasks);
+    }
+
+    /** Without overdue tasks. */
+    public EffectsStatus(long timers, long timersLateMillis, List<OutboxStatus> outboxes) {
+        this(timers, timersLateMillis, outboxes, List.of());
     }
 }

@@ -211,13 +211,39 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
 
     /**
      * Removes events from an outbox without delivering them. A call of the handler that is in
-     * flight may still succeed, but its command is dropped. Waits like {@link #submit}. Never
-     * completes exceptionally.
+     * flight is abandoned: it may still succeed, but its command is dropped. Waits like {@link
+     * #submit}. Never completes exceptionally.
      *
      * @param upTo the last entry whose events are removed, such as {@link OutboxStatus#oldest}
      * @param within at most a day
      */
     default CompletionStage<Outcome<EntryId>> skip(String outbox, EntryId upTo, Duration within) {
+        Rejection none = new Rejection.BadRequest("this handle has no outboxes");
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+    }
+
+    /**
+     * Like {@link #skip(String, EntryId, Duration)}, but keeps the later events of that entry. For
+     * the event {@code 3/1207.1}, pass the entry {@code 3/1207} and the position 1.
+     *
+     * @param position of the last event that is removed, such as {@link
+     *     OutboxStatus#oldestPosition}
+     */
+    default CompletionStage<Outcome<EntryId>> skip(
+            String outbox, EntryId upTo, int position, Duration within) {
+        Rejection none = new Rejection.BadRequest("this handle has no outboxes");
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+    }
+
+    /**
+     * Resumes an outbox that has {@linkplain OutboxStatus#stopped stopped} at the position of its
+     * read model, which then belongs to this group. Events that the read model has lost stay lost.
+     * Rejected unless the outbox has stopped, and done once it has resumed. Never completes
+     * exceptionally.
+     *
+     * @param within at most a day
+     */
+    default CompletionStage<Outcome<EntryId>> acceptPosition(String outbox, Duration within) {
         Rejection none = new Rejection.BadRequest("this handle has no outboxes");
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
     }

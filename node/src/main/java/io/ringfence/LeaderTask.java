@@ -14,6 +14,9 @@ public interface LeaderTask {
      * Called on a thread of its own for each epoch that this node leads. The thread is interrupted
      * when the epoch ends. After an exception the task runs again, with pauses that grow from 100
      * ms to 30 s; after it has returned, it runs again only in a later epoch.
+     *
+     * <p>The run of a later epoch waits for the previous run on this node, but only for {@code
+     * ringfence.outbox.slow-call}.
      */
     void run(Leadership leadership) throws Exception;
 

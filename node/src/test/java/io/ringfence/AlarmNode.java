@@ -126,6 +126,14 @@ final class AlarmNode implements AutoCloseable {
         await(() -> assertThat(outbox(name).events()).isZero());
     }
 
+    void awaitStopped(String name, String cause) {
+        await(() -> assertThat(outbox(name).stopped()).contains(cause));
+    }
+
+    double gauge(String name, String outbox) {
+        return meters.get(name).tag("outbox", outbox).gauge().value();
+    }
+
     void await(Runnable assertion) {
         TestProbe.create(system)
                 .awaitAssert(

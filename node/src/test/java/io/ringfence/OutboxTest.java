@@ -20,7 +20,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Outboxes and leader tasks in a group of three, in which the first node leads before each test.
@@ -32,9 +34,11 @@ class OutboxTest {
 
     private final List<Published<String>> calls = new CopyOnWriteArrayList<>();
 
+    @RegisterExtension final DeliveryLog log = new DeliveryLog();
+
     @BeforeAll
     static void start() {
-        nodes = AlarmNode.three(replica -> "ringfence.outbox.size = 4 KiB");
+        nodes = AlarmNode.three(replica -> "ringfence.outbox { size = 4 KiB, slow-call = 200 ms }");
         leader = nodes.get(0);
         follower = nodes.get(1);
     }
@@ -151,12 +155,109 @@ class OutboxTest {
 
         follower.lead();
         follower.awaitDelivered("twice");
-        long before = follower.status().appliedIndex();
         bank.complete("paid");
 
-        follower.await(() -> assertThat(follower.status().appliedIndex()).isGreaterThan(before));
         assertThat(calls).hasSize(2).containsOnly(calls.get(0));
         assertThat(follower.counts().of("p")).isEqualTo(1);
+    }
+
+    /** The first call for "stuck" ignores interrupts, as a blocked socket does. */
+    private Outbox<String, Alarms.Command> stuckOnce(String name, CompletableFuture<Void> answer) {
+        CompletableFuture<Void> first = new CompletableFuture<>();
+        return outbox(
+                name,
+                next -> {
+                    if (next.event().equals("stuck") && first.complete(null)) answer.join();
+                    return Optional.empty();
+                });
+    }
+
+    @Test
+    @Tag("ci")
+    void aCallWithoutAnAnswerShowsItsAgeAndSkipGetsPastIt() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        leader.write(publish("skipped", "a", "stuck", "b"));
+        leader.deliver(stuckOnce("skipped", answer));
+
+        leader.await(
+                () ->
+                        assertThat(follower.outbox("skipped").problem().orElse(""))
+                                .matches("the call for event .*\\.1 has not returned for \\d+ s"));
+        OutboxStatus stuck = follower.outbox("skipped");
+        assertThat(stuck.call().orElseThrow().ageMillis()).isGreaterThanOrEqualTo(200);
+        assertThat(stuck.oldestPosition()).contains(1);
+        assertThat(leader.gauge("ringfence.outbox.call.age", "skipped")).isPositive();
+        leader.await(
+                () -> assertThat(log.text()).contains("skipped of group counter has not returned"));
+
+        AlarmNode.done(follower.group.skip("skipped", stuck.oldest().orElseThrow(), 1, TIMEOUT));
+
+        leader.awaitDelivered("skipped");
+        assertThat(calls).extracting(Published::event).containsExactly("a", "stuck", "b");
+        answer.complete(null);
+    }
+
+    @Test
+    @Tag("ci")
+    void aNewEpochGetsPastACallWithoutAnAnswer() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        leader.deliver(stuckOnce("renewed", answer));
+        leader.write(publish("renewed", "stuck"));
+        leader.await(() -> assertThat(calls).hasSize(1));
+
+        AlarmNode.done(leader.group.newEpoch(TIMEOUT));
+
+        leader.awaitDelivered("renewed");
+        assertThat(calls).hasSize(2).containsOnly(calls.get(0));
+        answer.complete(null);
+    }
+
+    @Test
+    @Tag("ci")
+    void aCallWithoutAnAnswerIsRepeatedAfterTheTimeout() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        try (AlarmNode node =
+                AlarmNode.alone(AlarmNode.disk(), "ringfence.outbox.call-timeout = 300 ms")) {
+            node.deliver(stuckOnce("timed", answer));
+            node.write(publish("timed", "stuck"));
+
+            node.awaitDelivered("timed");
+            assertThat(log.text()).contains("abandoned after", "ringfence.outbox.call-timeout");
+        }
+        answer.complete(null);
+    }
+
+    @Test
+    void aTaskThatOutlivesItsEpochIsReportedAndDoesNotBlockItsNextRun() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        List<Long> epochs = new CopyOnWriteArrayList<>();
+        Registration task =
+                leader.group.whileLeading(
+                        "stuck",
+                        leadership -> {
+                            epochs.add(leadership.epoch());
+                            if (epochs.size() == 1) answer.join();
+                        });
+        leader.await(() -> assertThat(epochs).hasSize(1));
+
+        AlarmNode.done(leader.group.newEpoch(TIMEOUT));
+
+        leader.await(() -> assertThat(epochs).hasSize(2));
+        leader.await(() -> assertThat(overdueTasks()).contains("counter-stuck"));
+        assertThat(leader.meters.get("ringfence.task.overdue").gauge().value()).isPositive();
+        assertThat(log.text()).contains("the task counter-stuck has not returned");
+        answer.complete(null);
+        leader.await(() -> assertThat(overdueTasks()).doesNotContain("counter-stuck"));
+        task.close();
+    }
+
+    /** As another node learns them. */
+    private static List<String> overdueTasks() {
+        return follower.group.cluster().toCompletableFuture().join().stream()
+                .flatMap(status -> status.effects().stream())
+                .flatMap(effects -> effects.overdueTasks().stream())
+                .map(EffectsStatus.OverdueTask::name)
+                .toList();
     }
 
     @Test

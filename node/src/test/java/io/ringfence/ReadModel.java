@@ -34,6 +34,38 @@ final class ReadModel implements AutoCloseable {
         return source;
     }
 
+    int port() {
+        return source.getPortNumbers()[0];
+    }
+
+    /** Connects to that port of this machine, without negotiating encryption. */
+    PGSimpleDataSource source(int port) {
+        PGSimpleDataSource other = new PGSimpleDataSource();
+        other.setUrl(postgres.database().jdbcUrl());
+        other.setPortNumbers(new int[] {port});
+        other.setUser(source.getUser());
+        other.setPassword(source.getPassword());
+        other.setSslMode("disable");
+        return other;
+    }
+
+    /** Copies the events and the positions, and returns what restores them. */
+    Runnable backUp() {
+        execute(
+                """
+                DROP TABLE IF EXISTS saved_events, saved_positions;
+                CREATE TABLE saved_events AS TABLE events;
+                CREATE TABLE saved_positions AS TABLE ringfence_outbox_position
+                """);
+        return () ->
+                execute(
+                        """
+                        TRUNCATE ringfence_outbox_position, events;
+                        INSERT INTO events TABLE saved_events;
+                        INSERT INTO ringfence_outbox_position TABLE saved_positions
+                        """);
+    }
+
     static void insert(Connection sql, List<Published<String>> events) throws SQLException {
         try (PreparedStatement insert =
                 sql.prepareStatement("INSERT INTO events (event) VALUES (?)")) {
@@ -55,9 +87,13 @@ final class ReadModel implements AutoCloseable {
     }
 
     List<String> events() {
+        return strings("SELECT event FROM events ORDER BY n");
+    }
+
+    List<String> strings(String query) {
         try (Connection sql = source.getConnection();
                 Statement statement = sql.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT event FROM events ORDER BY n")) {
+                ResultSet rows = statement.executeQuery(query)) {
             List<String> events = new ArrayList<>();
             while (rows.next()) events.add(rows.getString(1));
             return events;

@@ -1,6 +1,8 @@
 package io.ringfence.fence;
 
 import io.ringfence.fence.internal.FenceTable;
+import io.ringfence.fence.internal.RowLock;
+import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.protocol.Boundary;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TermFence;
@@ -16,6 +18,10 @@ import javax.sql.DataSource;
  * A {@link TermFence} that stores its term in a PostgreSQL row. A newer term is committed durably
  * before {@code admit} returns. Any number of threads and processes may share a fence, and its term
  * never decreases. For leases, use {@link TokenFenceTable}.
+ *
+ * <p>A statement fails after 30 s, and a silent connection after 35 s. A caller with a newer term
+ * waits 5 s for one with an older term, and then ends its session. In a task of {@code
+ * whileLeading}, the connection is aborted when the epoch ends.
  *
  * <p>The table, {@code ringfence_term_fence}, is in the connections' default schema. Its rows are
  * never deleted automatically.
@@ -43,7 +49,7 @@ public final class TermFenceTable {
      */
     public static TermFenceTable open(DataSource database, String name) throws SQLException {
         String column = "term BIGINT NOT NULL CHECK (term >= 0)";
-        FenceTable table = new FenceTable(database, TABLE, column, "0");
+        FenceTable table = new FenceTable(database, TABLE, column, "0", SqlTimeouts.DEFAULT);
         table.prepare(name);
         return new TermFenceTable(table, name);
     }
@@ -67,8 +73,12 @@ public final class TermFenceTable {
 
     /** The highest term admitted so far by any process. */
     public Term current() throws SQLException {
-        try (Connection connection = table.database().getConnection();
-                PreparedStatement current = connection.prepareStatement(CURRENT)) {
+        return table.reading(this::current);
+    }
+
+    private Term current(Connection connection) throws SQLException {
+        try (PreparedStatement current = connection.prepareStatement(CURRENT)) {
+            current.setQueryTimeout((int) table.timeouts().statement().toSeconds());
             current.setString(1, name);
             try (ResultSet row = current.executeQuery()) {
                 if (row.next()) return Term.of(row.getLong(1));
@@ -78,14 +88,16 @@ public final class TermFenceTable {
     }
 
     private boolean raise(Term from, Term to) throws SQLException {
-        return table.durably(
-                connection -> {
-                    try (PreparedStatement raise = connection.prepareStatement(RAISE)) {
-                        raise.setLong(1, to.value());
-                        raise.setString(2, name);
-                        raise.setLong(3, from.value());
-                        return raise.executeUpdate() > 0;
-                    }
-                });
+        RowLock lock = new RowLock(table, name, name, to.value(), 0);
+        return table.durably(connection -> lock.acquire(connection, sql -> raise(sql, from, to)));
+    }
+
+    private boolean raise(Connection connection, Term from, Term to) throws SQLException {
+        try (PreparedStatement raise = connection.prepareStatement(RAISE)) {
+            raise.setLong(1, to.value());
+            raise.setString(2, name);
+            raise.setLong(3, from.value());
+            return raise.executeUpdate() > 0;
+        }
     }
 }

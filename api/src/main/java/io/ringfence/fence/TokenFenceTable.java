@@ -1,6 +1,8 @@
 package io.ringfence.fence;
 
 import io.ringfence.fence.internal.FenceTable;
+import io.ringfence.fence.internal.RowLock;
+import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.TokenFence;
 import io.ringfence.protocol.TokenFence.Adopted;
@@ -27,7 +29,10 @@ import javax.sql.DataSource;
  *
  * <p>Any number of threads and processes may share a fence. Several transactions with the same
  * token write at the same time. One with a newer token waits for them, and then fences the older
- * token.
+ * token. After 5 s it ends the sessions of those that are still open, which rolls them back.
+ *
+ * <p>{@code admit} fails after two such waits, and on a connection that is silent for 35 s. It
+ * leaves the timeouts of the connection as they were, so set your own for the write.
  *
  * <p>The table, {@code ringfence_token_fence}, is in the connections' default schema. Its rows are
  * never deleted automatically.
@@ -42,9 +47,11 @@ public final class TokenFenceTable {
     private static final String HIGHEST =
             "SELECT epoch, idx FROM ringfence_token_fence WHERE name = ? FOR SHARE";
 
+    private final FenceTable table;
     private final String name;
 
-    private TokenFenceTable(String name) {
+    private TokenFenceTable(FenceTable table, String name) {
+        this.table = table;
         this.name = name;
     }
 
@@ -57,8 +64,9 @@ public final class TokenFenceTable {
      */
     public static TokenFenceTable open(DataSource database, String name) throws SQLException {
         String columns = "epoch BIGINT NOT NULL, idx BIGINT NOT NULL";
-        new FenceTable(database, TABLE, columns, "0, 0").prepare(name);
-        return new TokenFenceTable(name);
+        FenceTable table = new FenceTable(database, TABLE, columns, "0, 0", SqlTimeouts.DEFAULT);
+        table.prepare(name);
+        return new TokenFenceTable(table, name);
     }
 
     /**
@@ -66,9 +74,9 @@ public final class TokenFenceTable {
      *
      * @param connection in the transaction that writes what the lease guards
      * @throws IllegalStateException if the connection is in auto-commit mode
-     * @throws SQLException when the database is unavailable, or the fence's row is gone; also when
-     *     the transaction is {@code REPEATABLE READ} or stricter, and a newer token came meanwhile.
-     *     The token is not admitted then
+     * @throws SQLException when the database is unavailable, or the fence's row is gone or stays
+     *     locked; also when the transaction is {@code REPEATABLE READ} or stricter, and a newer
+     *     token came meanwhile. The token is not admitted then
      */
     public Verdict admit(Connection connection, EntryId token) throws SQLException {
         if (connection.getAutoCommit()) {
@@ -76,6 +84,11 @@ public final class TokenFenceTable {
                     "the check and the write must be in one transaction: call setAutoCommit(false)"
                             + " before, and commit() after the write");
         }
+        return new RowLock(table, name, name, token.epoch().value(), token.index().value())
+                .acquireAsGuest(connection, sql -> classify(sql, token));
+    }
+
+    private Verdict classify(Connection connection, EntryId token) throws SQLException {
         if (raise(connection, token)) return new Adopted(token);
         return new TokenFence(highest(connection)).classify(token);
     }

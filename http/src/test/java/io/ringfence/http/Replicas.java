@@ -236,7 +236,7 @@ public final class Replicas {
     }
 
     /** A copy of the status with timers and outboxes. */
-    static ReplicaStatus with(ReplicaStatus s, EffectsStatus effects) {
+    public static ReplicaStatus with(ReplicaStatus s, EffectsStatus effects) {
         return new ReplicaStatus(
                 s.node(),
                 s.group(),

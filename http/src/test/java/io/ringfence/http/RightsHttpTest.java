@@ -67,6 +67,7 @@ class RightsHttpTest {
             GET /v1/members                 | status operate
             GET /v1/outboxes                | status operate
             POST /v1/outboxes/{name}/skip   | operate
+            POST /v1/outboxes/{name}/accept | operate
             POST /v1/members/add            | operate
             POST /v1/members/promote        | operate
             POST /v1/members/remove         | operate

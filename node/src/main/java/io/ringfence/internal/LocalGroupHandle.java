@@ -29,6 +29,7 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.SessionRequester;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.delivery.DeliverySettings;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeadershipTransferMessage;
@@ -46,6 +47,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.effects.EventId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +68,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     private final GroupContext shared;
     private final Requester<C, R> requester;
     private final Watches<C, R> watches;
+    private final DeliverySettings delivery;
     private final LocalOutboxes<C, R> outboxes;
     private final GroupActorMessage.Refs refs;
     private final CompletableFuture<?> end;
@@ -91,7 +94,8 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
                         request -> refs.take(request, afterOutcomes));
         this.watches = new Watches<>(requester, () -> shared.published().stopped().isPresent());
         this.refs = refs;
-        this.outboxes = new LocalOutboxes<>(shared, machine, requester);
+        this.delivery = DeliverySettings.of(system.settings().config());
+        this.outboxes = new LocalOutboxes<>(shared, machine, requester, delivery);
         this.end = system.getWhenTerminated().toCompletableFuture();
     }
 
@@ -271,7 +275,8 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public Registration whileLeading(String name, LeaderTask task) {
-        return LeaderTaskRunner.start(shared.group() + "-" + name, task, shared.published());
+        return LeaderTaskRunner.start(
+                shared.group() + "-" + name, task, shared.published(), delivery.slowCall());
     }
 
     @Override
@@ -286,7 +291,21 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<EntryId>> skip(String outbox, EntryId upTo, Duration within) {
-        return outboxes.skip(this, outbox, upTo, within);
+        return outboxes.skip(this, outbox, EventId.endOf(upTo), within);
+    }
+
+    @Override
+    public CompletionStage<Outcome<EntryId>> skip(
+            String outbox, EntryId upTo, int position, Duration within) {
+        if (position >= 0) return outboxes.skip(this, outbox, new EventId(upTo, position), within);
+        Rejection invalid =
+                new Rejection.BadRequest("the position of an event must not be negative");
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(invalid));
+    }
+
+    @Override
+    public CompletionStage<Outcome<EntryId>> acceptPosition(String outbox, Duration within) {
+        return outboxes.acceptPosition(this, outbox, within);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.internal.delivery.DeliverySettings;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.delivery.OutboxDelivery;
 import io.ringfence.outbox.Outbox;
@@ -30,18 +31,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /** The outbox operations of {@link LocalGroupHandle}. */
 final class LocalOutboxes<C, R> {
+    private static final Executor AFTER_A_PAUSE =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final String NOT_RESUMED =
+            "the outbox has not resumed yet: see its status. If the position keeps changing, stop"
+                    + " the group that writes it";
+
     private final GroupContext shared;
     private final StateMachine<?, C, R> machine;
     private final Requester<C, R> requester;
+    private final DeliverySettings settings;
 
-    LocalOutboxes(GroupContext shared, StateMachine<?, C, R> machine, Requester<C, R> requester) {
+    LocalOutboxes(
+            GroupContext shared,
+            StateMachine<?, C, R> machine,
+            Requester<C, R> requester,
+            DeliverySettings settings) {
         this.shared = shared;
         this.machine = machine;
         this.requester = requester;
+        this.settings = settings;
     }
 
     <E> Registration deliver(EventSourced<?, C, E, R> rules, Outbox<E, C> outbox) {
@@ -59,8 +75,9 @@ final class LocalOutboxes<C, R> {
         Registration running =
                 LeaderTaskRunner.start(
                         shared.group() + "-outbox-" + outbox.name(),
-                        new OutboxDelivery<>(shared, sourced, outbox, requester),
-                        shared.published());
+                        new OutboxDelivery<>(shared, sourced, outbox, requester, settings),
+                        shared.published(),
+                        settings.slowCall());
         AtomicBoolean closed = new AtomicBoolean();
         return () -> {
             if (closed.getAndSet(true)) return;
@@ -104,39 +121,93 @@ final class LocalOutboxes<C, R> {
         return new Outcome.Done<>(outboxes, leader.get().last());
     }
 
-    /** Checks the status first: a leader that reports the outbox also supports this request. */
     CompletionStage<Outcome<EntryId>> skip(
-            GroupHandle<?, ?> group, String outbox, EntryId upTo, Duration within) {
+            GroupHandle<?, ?> group, String outbox, EventId upTo, Duration within) {
         long end = System.nanoTime() + Requester.bounded(within).toNanos();
-        return status(group, within)
+        Payload request = EffectsCodec.encode(new Acknowledgement(outbox, upTo), Optional.empty());
+        return withStatus(group, outbox, end, found -> send(request, end));
+    }
+
+    CompletionStage<Outcome<EntryId>> acceptPosition(
+            GroupHandle<?, ?> group, String outbox, Duration within) {
+        long end = System.nanoTime() + Requester.bounded(within).toNanos();
+        return withStatus(
+                group,
+                outbox,
+                end,
+                found -> {
+                    if (found.stopped().isEmpty()) {
+                        return rejected(
+                                "the outbox has not stopped at the position of a read model, so"
+                                        + " there is nothing to accept");
+                    }
+                    return send(EffectsCodec.encodeAcceptance(outbox), end)
+                            .thenCompose(sent -> resumed(group, outbox, sent, end));
+                });
+    }
+
+    /**
+     * The leader's node acts on an acceptance after the entry, so only the status has the result.
+     */
+    private static CompletionStage<Outcome<EntryId>> resumed(
+            GroupHandle<?, ?> group, String outbox, Outcome<EntryId> sent, long end) {
+        if (!(sent instanceof Outcome.Done<EntryId>))
+            return CompletableFuture.completedFuture(sent);
+        if (until(end).isNegative()) {
+            return CompletableFuture.completedFuture(new Outcome.Unknown<>(NOT_RESUMED));
+        }
+        return status(group, until(end))
+                .thenApply(status -> named(status.orElseGet(other -> List.of()), outbox))
+                .thenCompose(
+                        now ->
+                                now.filter(s -> s.stopped().isEmpty()).isPresent()
+                                        ? CompletableFuture.completedFuture(sent)
+                                        : CompletableFuture.supplyAsync(() -> sent, AFTER_A_PAUSE)
+                                                .thenCompose(s -> resumed(group, outbox, s, end)));
+    }
+
+    /** Checks the status first: a leader that reports the outbox also supports the request. */
+    private static CompletionStage<Outcome<EntryId>> withStatus(
+            GroupHandle<?, ?> group,
+            String outbox,
+            long end,
+            Function<OutboxStatus, CompletionStage<Outcome<EntryId>>> then) {
+        return status(group, until(end))
                 .thenCompose(
                         status -> {
                             if (!(status instanceof Outcome.Done<List<OutboxStatus>> done)) {
                                 return CompletableFuture.completedFuture(
                                         status.map(none -> EntryId.ZERO));
                             }
-                            List<String> names =
-                                    done.result().stream().map(OutboxStatus::name).toList();
-                            if (!names.contains(outbox)) {
-                                String why =
-                                        "the group has no outbox of that name with events or a"
-                                                + " handler; it has "
-                                                + (names.isEmpty()
-                                                        ? "none"
-                                                        : String.join(", ", names));
-                                return CompletableFuture.completedFuture(
-                                        new Outcome.Rejected<>(new Rejection.BadRequest(why)));
-                            }
-                            Payload request =
-                                    EffectsCodec.encode(
-                                            new Acknowledgement(outbox, EventId.endOf(upTo)),
-                                            Optional.empty());
-                            return requester
-                                    .requestRaw(
-                                            ClientRequest.Kind.ACKNOWLEDGE,
-                                            request,
-                                            Duration.ofNanos(end - System.nanoTime()))
-                                    .thenApply(Requester::entry);
+                            return named(done.result(), outbox)
+                                    .map(then)
+                                    .orElseGet(() -> unknownOutbox(done.result()));
                         });
+    }
+
+    private static Optional<OutboxStatus> named(List<OutboxStatus> all, String name) {
+        return all.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    private static CompletionStage<Outcome<EntryId>> unknownOutbox(List<OutboxStatus> all) {
+        List<String> names = all.stream().map(OutboxStatus::name).toList();
+        return rejected(
+                "the group has no outbox of that name with events or a handler; it has "
+                        + (names.isEmpty() ? "none" : String.join(", ", names)));
+    }
+
+    private static CompletionStage<Outcome<EntryId>> rejected(String why) {
+        return CompletableFuture.completedFuture(
+                new Outcome.Rejected<>(new Rejection.BadRequest(why)));
+    }
+
+    private CompletionStage<Outcome<EntryId>> send(Payload request, long end) {
+        return requester
+                .requestRaw(ClientRequest.Kind.ACKNOWLEDGE, request, until(end))
+                .thenApply(Requester::entry);
+    }
+
+    private static Duration until(long endNanos) {
+        return Duration.ofNanos(endNanos - System.nanoTime());
     }
 }

@@ -18,6 +18,9 @@ import javax.sql.DataSource;
  * first deliveries are in the order of the log. After an exception the same event is delivered
  * again, after a pause that grows from 100 ms to 30 s.
  *
+ * <p>A call is abandoned when its event is skipped, when the epoch ends, and after {@code
+ * ringfence.outbox.call-timeout}. If it ignores the interrupt, the next call runs beside it.
+ *
  * @param <E> events
  * @param <C> commands
  */
@@ -44,7 +47,11 @@ public sealed interface Outbox<E, C> {
         void handle(String group, List<Published<E>> events) throws Exception;
     }
 
-    /** Writes one event to a database. It neither commits nor closes the connection. */
+    /**
+     * Writes one event to a database. It may use savepoints. If it commits, rolls back or closes
+     * the connection, or returns from a failed transaction, the attempt fails and nothing is
+     * written.
+     */
     @FunctionalInterface
     interface SqlHandler<E> {
         void handle(Connection sql, Published<E> next) throws SQLException;
@@ -85,7 +92,8 @@ public sealed interface Outbox<E, C> {
     /**
      * For a read model in PostgreSQL: each event is written exactly once. A batch of events and its
      * position are written in one transaction. The position is a row of the table {@code
-     * ringfence_outbox_position}, which is created if it is missing.
+     * ringfence_outbox_position}, which is created if it is missing. If the position has gone back,
+     * or another group wrote it, delivery stops until {@code GroupHandle.acceptPosition}.
      *
      * @param target preferably a pool; each batch takes one connection from it
      */

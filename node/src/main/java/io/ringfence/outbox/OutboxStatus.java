@@ -14,6 +14,11 @@ import java.util.Optional;
  * @param handled whether the node has a handler for the outbox. Without one, the events stay
  * @param failures the failed attempts since the last successful delivery
  * @param lastError why the last of these attempts failed
+ * @param oldestPosition of the next event within its entry; empty when the outbox is empty, or the
+ *     node runs an earlier build
+ * @param stopped why delivery waits for {@code GroupHandle.acceptPosition}: {@code gap}, {@code
+ *     foreign} or {@code restored}. {@code lastError} then has the details
+ * @param call the call of the handler that is in flight
  */
 public record OutboxStatus(
         String name,
@@ -23,12 +28,51 @@ public record OutboxStatus(
         long ageMillis,
         boolean handled,
         int failures,
-        Optional<String> lastError) {
+        Optional<String> lastError,
+        Optional<Integer> oldestPosition,
+        Optional<String> stopped,
+        Optional<Call> call) {
+    /**
+     * A call of the handler that has not returned.
+     *
+     * @param subject what the call is for, such as {@code event 3/1207.0}
+     * @param slow whether it is older than {@code ringfence.outbox.slow-call}
+     */
+    public record Call(String subject, long ageMillis, boolean slow) {}
+
+    /** Without the position of the next event, not stopped, and without a call. */
+    public OutboxStatus(
+            String name,
+            long events,
+            long bytes,
+            Optional<EntryId> oldest,
+            long ageMillis,
+            boolean handled,
+            int failures,
+            Optional<String> lastError) {
+        this(
+                name,
+                events,
+                bytes,
+                oldest,
+                ageMillis,
+                handled,
+                failures,
+                lastError,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
     /** Why the outbox is not being delivered, as a sentence; empty when it is. */
     public Optional<String> problem() {
         if (!handled) {
             return Optional.of("the leader's node has no handler, so the events are kept");
         }
-        return lastError.map(error -> "attempt " + failures + " failed: " + error);
+        if (stopped.isPresent()) return lastError.map(error -> "delivery has stopped: " + error);
+        String slow = "the call for %s has not returned for %s s";
+        return call.filter(Call::slow)
+                .map(c -> slow.formatted(c.subject(), c.ageMillis() / 1000))
+                .or(() -> lastError.map(error -> "attempt " + failures + " failed: " + error));
     }
 }

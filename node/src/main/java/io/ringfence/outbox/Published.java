@@ -10,10 +10,20 @@ import java.time.Instant;
  * @param id of the entry that contains the event
  * @param position of the event among the events of that entry, from 0
  * @param time of that entry, on the replicated clock
+ * @param origin 16 random hexadecimal digits of the leader that published the event; empty if the
+ *     event was published before data format 3
  */
-public record Published<E>(EntryId id, int position, Instant time, E event) {
-    /** The idempotency key for the receiver, such as {@code 3/1207.0}; unique in the group. */
+public record Published<E>(EntryId id, int position, Instant time, E event, String origin) {
+    /** Without an origin. */
+    public Published(EntryId id, int position, Instant time, E event) {
+        this(id, position, time, event, "");
+    }
+
+    /**
+     * The idempotency key for the receiver, such as {@code 3/1207.0-5f0c9a7be2d14c83}, which is
+     * unique across groups. Without an origin it is {@code 3/1207.0}, and unique only in the group.
+     */
     public String key() {
-        return new EventId(id, position).toString();
+        return new EventId(id, position) + (origin.isEmpty() ? "" : "-" + origin);
     }
 }

@@ -1,111 +1,164 @@
 package io.ringfence.outbox;
 
 import io.ringfence.fence.internal.FenceTable;
+import io.ringfence.fence.internal.RowLock;
+import io.ringfence.fence.internal.SqlTimeouts;
+import io.ringfence.outbox.internal.Position;
+import io.ringfence.outbox.internal.PositionedTarget;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.EventId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 
-/** Writes each event once: its transaction also locks and advances the position of the outbox. */
-final class SqlTarget<E> implements Outbox.BatchHandler<E> {
+/**
+ * Writes each event once: its transaction also locks and advances the position of the outbox.
+ *
+ * <p>The owner of a position is in a second row, because the table may not be ours to alter, and
+ * earlier builds share it. That row has the two halves of the owner as {@code epoch} and {@code
+ * idx}.
+ */
+final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Published<E>> {
     private static final String TABLE = "ringfence_outbox_position";
     private static final String COLUMNS =
             "epoch BIGINT NOT NULL, idx BIGINT NOT NULL, position INT NOT NULL, time_millis BIGINT"
                     + " NOT NULL";
+    private static final String OWNER = "/owner";
 
-    /** A leader that is paused in a transaction must not keep the row from its successor. */
-    private static final String IDLE_TIMEOUT =
-            "SET LOCAL idle_in_transaction_session_timeout = '10s'";
-
-    private static final String LOCK =
-            "SELECT epoch, idx, position, time_millis FROM " + TABLE + " WHERE name = ? FOR UPDATE";
+    private static final String READ =
+            "SELECT epoch, idx, position, time_millis FROM " + TABLE + " WHERE name = ?";
     private static final String ADVANCE =
             "UPDATE "
                     + TABLE
                     + " SET epoch = ?, idx = ?, position = ?, time_millis = ? WHERE name = ?";
+    private static final String CLAIM =
+            "INSERT INTO "
+                    + TABLE
+                    + " VALUES (?, ?, ?, 0, 0) ON CONFLICT (name) DO UPDATE SET epoch ="
+                    + " excluded.epoch, idx = excluded.idx";
 
     private final String outbox;
-    private final FenceTable table;
+    private final DataSource target;
     private final Outbox.SqlBatchHandler<E> handler;
     private final Set<String> prepared = ConcurrentHashMap.newKeySet();
 
-    /** The last event that was written. */
-    private record Position(EventId id, long timeMillis) {}
-
     SqlTarget(String outbox, DataSource target, Outbox.SqlBatchHandler<E> handler) {
         this.outbox = outbox;
-        this.table =
-                new FenceTable(
-                        Objects.requireNonNull(target, "target"), TABLE, COLUMNS, "0, 0, 0, 0");
+        this.target = Objects.requireNonNull(target, "target");
         this.handler = Objects.requireNonNull(handler, "handler");
     }
 
+    /** For tests, which have no group whose history the position could be checked against. */
     @Override
     public void handle(String group, List<Published<E>> events) throws SQLException {
-        String row = group + "/" + outbox;
+        UUID nobody = new UUID(0, 0);
+        write(
+                new Attempt(group, nobody, 0, 0, SqlTimeouts.DEFAULT.statement(), found -> found),
+                events);
+    }
+
+    @Override
+    public Position write(Attempt attempt, List<Published<E>> events) throws SQLException {
+        SqlTimeouts timeouts = new SqlTimeouts(attempt.statementTimeout());
+        FenceTable table = new FenceTable(target, TABLE, COLUMNS, "0, 0, 0, 0", timeouts);
+        String row = attempt.group() + "/" + outbox;
+        RowLock lock =
+                new RowLock(table, row, row + attempt.owner(), attempt.epoch(), attempt.number());
         // After a failure the row is created again: an operator may have deleted it.
         if (!prepared.remove(row)) table.prepare(row);
-        table.durably(sql -> write(sql, row, events));
+        Position written = table.durably(sql -> write(sql, lock, attempt, events));
         prepared.add(row);
+        return written;
     }
 
-    private int write(Connection sql, String row, List<Published<E>> events) throws SQLException {
-        Position written = lock(sql, row);
-        List<Published<E>> fresh = new ArrayList<>();
+    private Position write(Connection sql, RowLock lock, Attempt attempt, List<Published<E>> events)
+            throws SQLException {
+        String row = lock.row();
+        Position found = lock.acquire(sql, locking -> lock(locking, row));
+        Position next = attempt.resume().apply(found);
+        List<Published<E>> fresh = after(next, row, events);
+        if (!fresh.isEmpty()) {
+            HandlerTransaction.run(sql, handler, fresh);
+            Published<E> last = fresh.get(fresh.size() - 1);
+            next = new Position(id(last), last.time().toEpochMilli(), next.owner());
+        }
+        if (!next.equals(found)) advance(sql, row, next);
+        if (!next.owner().equals(found.owner())) claim(sql, row, next.owner().orElseThrow());
+        return next;
+    }
+
+    private List<Published<E>> after(Position written, String row, List<Published<E>> events)
+            throws SQLException {
         for (Published<E> each : events) {
-            if (new EventId(each.id(), each.position()).isAfter(written.id())) fresh.add(each);
-            else if (each.time().toEpochMilli() > written.timeMillis()) {
-                throw writtenByAnotherGroup(row, written, each);
+            // Within one log, an earlier event never has a later time.
+            if (!id(each).isAfter(written.event())
+                    && each.time().toEpochMilli() > written.timeMillis()) {
+                throw new SQLException(
+                        ("the row '%s' of %s is at event %s, but the newer event %s comes before"
+                                        + " it: another group of this name wrote the row. Rebuild"
+                                        + " the read model, and delete the row")
+                                .formatted(row, TABLE, written.event(), id(each)));
             }
         }
-        if (fresh.isEmpty()) return 0;
-        handler.handle(sql, List.copyOf(fresh));
-        // Also fails if the handler has caught an error that aborted the transaction.
-        return advance(sql, row, fresh.get(fresh.size() - 1));
+        return events.stream().filter(each -> id(each).isAfter(written.event())).toList();
     }
 
-    /** Within one log, an earlier event never has a later time. */
-    private static SQLException writtenByAnotherGroup(
-            String row, Position written, Published<?> event) {
-        return new SQLException(
-                ("the row '%s' of %s is at event %s, but the newer event %s comes before it:"
-                     + " another group of this name wrote the row. Rebuild the read model, and"
-                     + " delete the row")
-                        .formatted(row, TABLE, written.id(), event.key()));
+    private static EventId id(Published<?> event) {
+        return new EventId(event.id(), event.position());
     }
 
     private static Position lock(Connection sql, String row) throws SQLException {
-        try (Statement limit = sql.createStatement();
-                PreparedStatement lock = sql.prepareStatement(LOCK)) {
-            limit.execute(IDLE_TIMEOUT);
+        try (PreparedStatement lock = sql.prepareStatement(READ + " FOR UPDATE")) {
             lock.setString(1, row);
             try (ResultSet found = lock.executeQuery()) {
-                if (!found.next()) {
-                    throw new SQLException("the row '" + row + "' of " + TABLE + " was deleted");
-                }
+                if (!found.next()) throw deleted(row);
                 EntryId entry = EntryId.of(found.getLong(1), found.getLong(2));
-                return new Position(new EventId(entry, found.getInt(3)), found.getLong(4));
+                EventId event = new EventId(entry, found.getInt(3));
+                return new Position(event, found.getLong(4), owner(sql, row));
             }
         }
     }
 
-    private static int advance(Connection sql, String row, Published<?> last) throws SQLException {
-        try (PreparedStatement advance = sql.prepareStatement(ADVANCE)) {
-            advance.setLong(1, last.id().epoch().value());
-            advance.setLong(2, last.id().index().value());
-            advance.setInt(3, last.position());
-            advance.setLong(4, last.time().toEpochMilli());
-            advance.setString(5, row);
-            return advance.executeUpdate();
+    /** A statement of its own, which sees what the previous holder of the lock has committed. */
+    private static Optional<UUID> owner(Connection sql, String row) throws SQLException {
+        try (PreparedStatement read = sql.prepareStatement(READ)) {
+            read.setString(1, row + OWNER);
+            try (ResultSet found = read.executeQuery()) {
+                if (!found.next()) return Optional.empty();
+                return Optional.of(new UUID(found.getLong(1), found.getLong(2)));
+            }
         }
+    }
+
+    private static void advance(Connection sql, String row, Position to) throws SQLException {
+        try (PreparedStatement advance = sql.prepareStatement(ADVANCE)) {
+            advance.setLong(1, to.event().entry().epoch().value());
+            advance.setLong(2, to.event().entry().index().value());
+            advance.setInt(3, to.event().position());
+            advance.setLong(4, to.timeMillis());
+            advance.setString(5, row);
+            if (advance.executeUpdate() == 0) throw deleted(row);
+        }
+    }
+
+    private static void claim(Connection sql, String row, UUID owner) throws SQLException {
+        try (PreparedStatement claim = sql.prepareStatement(CLAIM)) {
+            claim.setString(1, row + OWNER);
+            claim.setLong(2, owner.getMostSignificantBits());
+            claim.setLong(3, owner.getLeastSignificantBits());
+            claim.executeUpdate();
+        }
+    }
+
+    private static SQLException deleted(String row) {
+        return new SQLException("the row '" + row + "' of " + TABLE + " was deleted");
     }
 }

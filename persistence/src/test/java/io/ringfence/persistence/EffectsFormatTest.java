@@ -59,6 +59,33 @@ class EffectsFormatTest {
     }
 
     @Test
+    void originsAndWhatWasWrittenAreStoredOnlyFromDataFormat3On() {
+        EventId last = new EventId(EntryId.of(7, 1), 0);
+        EntryEffects tracked =
+                EFFECTS.acknowledging(new Acknowledgement("in", last, true)).in(3, -2);
+        PendingEffects pending = PendingEffects.NONE.after(ID, 5, EVENTS, tracked);
+        List<byte[]> records = new ArrayList<>();
+        EffectsCodec.encode(pending).forEach(part -> part.forEachRemaining(records::add));
+
+        PendingEffects restored = EffectsCodec.decode(records.iterator());
+
+        assertThat(EntryCodec.decode(entry(tracked)).content())
+                .isEqualTo(Content.Decided.of(EVENTS, tracked));
+        assertThat(restored.written("in")).isEqualTo(last);
+        assertThat(restored.outbox("out").oldest().orElseThrow().originText())
+                .isEqualTo("fffffffffffffffe");
+        EntryEffects plain =
+                EntryEffects.of(List.of(), List.of(), List.of("o"))
+                        .acknowledging(new Acknowledgement("i", last, true));
+        assertThat(EffectsCodec.encode(plain.in(2, -2)))
+                .asHexString()
+                .isEqualTo(
+                        "121C0A01691212090700000000000000110100000000000000"
+                                + "1D00000000"
+                                + "2A016F");
+    }
+
+    @Test
     void aGroupWithoutEffectsWritesTheBytesOfEarlierBuilds() {
         assertThat(entry(EntryEffects.NONE))
                 .asHexString()

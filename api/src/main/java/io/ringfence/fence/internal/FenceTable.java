@@ -13,11 +13,17 @@ import javax.sql.DataSource;
  * @param columns the definitions of the columns other than the name
  * @param first the values of these columns for a new fence
  */
-public record FenceTable(DataSource database, String table, String columns, String first) {
+public record FenceTable(
+        DataSource database, String table, String columns, String first, SqlTimeouts timeouts) {
     /** "termfenc" as a number. Only one process at a time creates a table. */
     private static final long LOCK = 0x7465726d66656e63L;
 
     private static final int NAME_MAX = 255;
+
+    /** A client that is paused between two statements must not keep its locks. */
+    private static final String SETTINGS =
+            "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCAL synchronous_commit = on;"
+                    + " SET LOCAL idle_in_transaction_session_timeout = '10s'; ";
 
     /** Statements in one transaction. */
     public interface Work<T> {
@@ -46,10 +52,14 @@ public record FenceTable(DataSource database, String table, String columns, Stri
                                 + ")");
             }
         }
+        // ON CONFLICT alone would wait for a transaction that is updating the row.
         String insert =
-                "INSERT INTO " + table + " VALUES (?, " + first + ") ON CONFLICT DO NOTHING";
+                ("INSERT INTO %s SELECT ?, %s WHERE NOT EXISTS (SELECT FROM %s WHERE name = ?)"
+                                + " ON CONFLICT DO NOTHING")
+                        .formatted(table, first, table);
         try (PreparedStatement row = connection.prepareStatement(insert)) {
             row.setString(1, name);
+            row.setString(2, name);
             return row.executeUpdate() > 0;
         }
     }
@@ -62,33 +72,42 @@ public record FenceTable(DataSource database, String table, String columns, Stri
         }
     }
 
-    /** Runs a transaction with a synchronous commit, whatever the connection's settings are. */
-    public <T> T durably(Work<T> work) throws SQLException {
+    /** Runs statements that only read, and that set their own query timeout. */
+    public <T> T reading(Work<T> work) throws SQLException {
         try (Connection connection = database.getConnection()) {
-            boolean before = connection.getAutoCommit();
-            connection.setAutoCommit(false);
-            T result = inTransaction(connection, work);
-            connection.setAutoCommit(before);
-            return result;
+            return timeouts.onNetwork(connection, work);
         }
     }
 
-    private static <T> T inTransaction(Connection connection, Work<T> work) throws SQLException {
+    /**
+     * Runs a transaction with timeouts and a synchronous commit, whatever the connection's settings
+     * are. The connection goes back to its pool with the settings that it had.
+     */
+    public <T> T durably(Work<T> work) throws SQLException {
+        try (Connection connection = database.getConnection()) {
+            return timeouts.onNetwork(connection, sql -> inTransaction(sql, work));
+        }
+    }
+
+    private <T> T inTransaction(Connection connection, Work<T> work) throws SQLException {
+        boolean autoCommit = connection.getAutoCommit();
+        connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
-            statement.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-            statement.execute("SET LOCAL synchronous_commit = on");
+            statement.execute(SETTINGS + timeouts.settings());
             T result = work.on(connection);
             connection.commit();
+            connection.setAutoCommit(autoCommit);
             return result;
-        } catch (SQLException | RuntimeException | Error e) {
-            rollBack(connection, e);
+        } catch (Throwable e) {
+            rollBack(connection, autoCommit, e);
             throw e;
         }
     }
 
-    private static void rollBack(Connection connection, Throwable cause) {
+    private static void rollBack(Connection connection, boolean autoCommit, Throwable cause) {
         try {
             connection.rollback();
+            connection.setAutoCommit(autoCommit);
         } catch (SQLException e) {
             cause.addSuppressed(e);
         }

@@ -1,5 +1,6 @@
 package io.ringfence.protocol.effects;
 
+import io.ringfence.protocol.SteadyTime;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,15 +11,20 @@ import java.util.Optional;
  * @param cancelled keys of timers
  * @param scheduled each replaces the timer with its key
  * @param outboxes each gets all events of the entry
+ * @param origin makes the keys of these events unique across groups; 0 if they have none
  */
 public record EntryEffects(
         Optional<String> fired,
         Optional<Acknowledgement> acknowledged,
         List<String> cancelled,
         List<ScheduledTimer> scheduled,
-        List<String> outboxes) {
+        List<String> outboxes,
+        long origin) {
     /** The data format that must be active before an entry has effects (ADR 0056). */
     public static final int FORMAT = 2;
+
+    /** From this data format on, entries have origins and say what was written (ADR 0060). */
+    public static final int TRACKING_FORMAT = SteadyTime.FORMAT;
 
     public static final EntryEffects NONE = of(List.of(), List.of(), List.of());
 
@@ -28,6 +34,16 @@ public record EntryEffects(
         cancelled = List.copyOf(cancelled);
         scheduled = List.copyOf(scheduled);
         outboxes = List.copyOf(outboxes);
+    }
+
+    /** Without an origin. */
+    public EntryEffects(
+            Optional<String> fired,
+            Optional<Acknowledgement> acknowledged,
+            List<String> cancelled,
+            List<ScheduledTimer> scheduled,
+            List<String> outboxes) {
+        this(fired, acknowledged, cancelled, scheduled, outboxes, 0);
     }
 
     /** The effects that a state machine can decide on. */
@@ -43,12 +59,25 @@ public record EntryEffects(
     public EntryEffects firing(String key, long nowMillis) {
         List<ScheduledTimer> later =
                 scheduled.stream().map(timer -> timer.notBefore(nowMillis + 1)).toList();
-        return new EntryEffects(Optional.of(key), acknowledged, cancelled, later, outboxes);
+        return new EntryEffects(Optional.of(key), acknowledged, cancelled, later, outboxes, origin);
     }
 
     public EntryEffects acknowledging(Acknowledgement acknowledgement) {
         return new EntryEffects(
-                fired, Optional.of(acknowledgement), cancelled, scheduled, outboxes);
+                fired, Optional.of(acknowledgement), cancelled, scheduled, outboxes, origin);
+    }
+
+    /**
+     * These effects as an entry in that data format records them, from a leader with that origin.
+     */
+    public EntryEffects in(int format, long leaderOrigin) {
+        if (format < TRACKING_FORMAT) {
+            return acknowledged
+                    .map(a -> acknowledging(new Acknowledgement(a.outbox(), a.upTo())))
+                    .orElse(this);
+        }
+        if (outboxes.isEmpty()) return this;
+        return new EntryEffects(fired, acknowledged, cancelled, scheduled, outboxes, leaderOrigin);
     }
 
     public boolean isEmpty() {

@@ -19,6 +19,10 @@ public record EventId(EntryId entry, int position) implements Comparable<EventId
         return compareTo(other) > 0;
     }
 
+    public EventId max(EventId other) {
+        return isAfter(other) ? this : other;
+    }
+
     @Override
     public int compareTo(EventId other) {
         int byEntry = entry.compareTo(other.entry);

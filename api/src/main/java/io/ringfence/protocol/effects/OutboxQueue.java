@@ -31,6 +31,10 @@ public final class OutboxQueue {
         return events.containsKey(id);
     }
 
+    public Optional<OutboxEvent> get(EventId id) {
+        return Optional.ofNullable(events.get(id));
+    }
+
     public Optional<OutboxEvent> oldest() {
         return events.isEmpty() ? Optional.empty() : Optional.of(events.firstEntry().getValue());
     }

@@ -13,7 +13,8 @@ import org.pcollections.TreePSet;
 /** The timers and outboxes of a group after one entry, derived from the log alone. Immutable. */
 public final class PendingEffects {
     public static final PendingEffects NONE =
-            new PendingEffects(TreePMap.empty(), TreePSet.empty(), TreePMap.empty());
+            new PendingEffects(
+                    TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), TreePMap.empty());
 
     private final TreePMap<String, ScheduledTimer> byKey;
     private final TreePSet<ScheduledTimer> byTime;
@@ -21,13 +22,17 @@ public final class PendingEffects {
     /** Only those that contain events. */
     private final TreePMap<String, OutboxQueue> outboxes;
 
+    private final TreePMap<String, EventId> written;
+
     private PendingEffects(
             TreePMap<String, ScheduledTimer> byKey,
             TreePSet<ScheduledTimer> byTime,
-            TreePMap<String, OutboxQueue> outboxes) {
+            TreePMap<String, OutboxQueue> outboxes,
+            TreePMap<String, EventId> written) {
         this.byKey = byKey;
         this.byTime = byTime;
         this.outboxes = outboxes;
+        this.written = written;
     }
 
     /** The state after an entry with those events and effects. */
@@ -42,7 +47,8 @@ public final class PendingEffects {
         for (int i = 0; i < events.size(); i++) {
             // A slice would keep the bytes of other entries in the heap.
             Payload copy = Payload.wrap(events.get(i).toByteArray());
-            OutboxEvent event = new OutboxEvent(new EventId(entry, i), stampMillis, copy);
+            OutboxEvent event =
+                    new OutboxEvent(new EventId(entry, i), stampMillis, copy, effects.origin());
             for (String outbox : effects.outboxes()) next = next.with(outbox, event);
         }
         return next;
@@ -51,26 +57,36 @@ public final class PendingEffects {
     private PendingEffects after(Acknowledgement acknowledged) {
         String name = acknowledged.outbox();
         OutboxQueue left = outbox(name).after(acknowledged.upTo());
+        TreePMap<String, OutboxQueue> after =
+                left.size() == 0 ? outboxes.minus(name) : outboxes.plus(name, left);
+        PendingEffects next = new PendingEffects(byKey, byTime, after, written);
+        return acknowledged.written() ? next.withWritten(name, acknowledged.upTo()) : next;
+    }
+
+    /** A late acknowledgement does not lower what was written. */
+    public PendingEffects withWritten(String outbox, EventId upTo) {
         return new PendingEffects(
-                byKey, byTime, left.size() == 0 ? outboxes.minus(name) : outboxes.plus(name, left));
+                byKey, byTime, outboxes, written.plus(outbox, written(outbox).max(upTo)));
     }
 
     private PendingEffects withoutTimer(String key) {
         ScheduledTimer timer = byKey.get(key);
         return timer == null
                 ? this
-                : new PendingEffects(byKey.minus(key), byTime.minus(timer), outboxes);
+                : new PendingEffects(byKey.minus(key), byTime.minus(timer), outboxes, written);
     }
 
     /** Replaces the timer with the same key. */
     public PendingEffects with(ScheduledTimer timer) {
         ScheduledTimer before = byKey.get(timer.key());
         TreePSet<ScheduledTimer> others = before == null ? byTime : byTime.minus(before);
-        return new PendingEffects(byKey.plus(timer.key(), timer), others.plus(timer), outboxes);
+        return new PendingEffects(
+                byKey.plus(timer.key(), timer), others.plus(timer), outboxes, written);
     }
 
     public PendingEffects with(String outbox, OutboxEvent event) {
-        return new PendingEffects(byKey, byTime, outboxes.plus(outbox, outbox(outbox).plus(event)));
+        return new PendingEffects(
+                byKey, byTime, outboxes.plus(outbox, outbox(outbox).plus(event)), written);
     }
 
     /** Those effects without the cancellations of timers that do not exist. */
@@ -82,7 +98,8 @@ public final class PendingEffects {
                 effects.acknowledged(),
                 existing,
                 effects.scheduled(),
-                effects.outboxes());
+                effects.outboxes(),
+                effects.origin());
     }
 
     /** In the order in which they fire. */
@@ -108,24 +125,35 @@ public final class PendingEffects {
         return outboxes.getOrDefault(name, OutboxQueue.EMPTY);
     }
 
+    /** The last event that each read model has stored, by outbox, also if the outbox is empty. */
+    public SortedMap<String, EventId> written() {
+        return written;
+    }
+
+    /** {@link EventId#ZERO} if no read model is known to have stored an event of that outbox. */
+    public EventId written(String outbox) {
+        return written.getOrDefault(outbox, EventId.ZERO);
+    }
+
     public boolean isEmpty() {
-        return byTime.isEmpty() && outboxes.isEmpty();
+        return byTime.isEmpty() && outboxes.isEmpty() && written.isEmpty();
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof PendingEffects that
                 && byKey.equals(that.byKey)
-                && outboxes.equals(that.outboxes);
+                && outboxes.equals(that.outboxes)
+                && written.equals(that.written);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(byKey, outboxes);
+        return Objects.hash(byKey, outboxes, written);
     }
 
     @Override
     public String toString() {
-        return "timers " + byTime + ", outboxes " + outboxes;
+        return "timers " + byTime + ", outboxes " + outboxes + ", written " + written;
     }
 }

@@ -74,6 +74,7 @@ final class CommandTree {
                     "outbox",
                     "outbox list",
                     "outbox skip",
+                    "outbox accept",
                     "bench",
                     "bench write",
                     "bench read",
@@ -147,6 +148,7 @@ final class CommandTree {
             case "outbox" -> OutboxCommands.class;
             case "outbox list" -> OutboxCommands.ListAll.class;
             case "outbox skip" -> OutboxCommands.Skip.class;
+            case "outbox accept" -> OutboxCommands.Accept.class;
             case "bench" -> BenchCommands.class;
             case "bench write" -> BenchCommands.Write.class;
             case "bench read" -> BenchCommands.Read.class;

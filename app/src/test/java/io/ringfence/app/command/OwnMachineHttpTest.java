@@ -70,7 +70,7 @@ class OwnMachineHttpTest {
         public Decision<String, String> decide(String state, Context context, String command) {
             if (command.startsWith("?")) return Decision.reply(state);
             return command.startsWith("mail")
-                    ? Decision.publish("mails").persist(command, "")
+                    ? Decision.publish("mails").persistAll(List.of(command.split(",", -1)), "")
                     : Decision.persist(command, "");
         }
 
@@ -185,7 +185,7 @@ class OwnMachineHttpTest {
     void theMetricsOfTimersAndOutboxesAreThoseOfTheManual() throws IOException {
         String manual = Files.readString(Path.of("..", "docs", "operate", "monitoring.md"));
 
-        assertThat(names("# TYPE ", METERS.scrape())).hasSize(8).isEqualTo(names("`", manual));
+        assertThat(names("# TYPE ", METERS.scrape())).hasSize(10).isEqualTo(names("`", manual));
     }
 
     private static Set<String> names(String before, String text) {
@@ -228,7 +228,7 @@ class OwnMachineHttpTest {
     @Test
     @DisplayName("outbox O5: an operator sees the error of an outbox, and skips its event")
     void anOperatorSkipsAnEvent() {
-        write("mail");
+        write("mail,mail,mail");
         TestProbe.create(host.system())
                 .awaitAssert(
                         TIMEOUT,
@@ -241,7 +241,7 @@ class OwnMachineHttpTest {
                                             "no ?[31m server");
                         });
         assertThat(run("outbox", "list")).isZero();
-        Matcher next = Pattern.compile("mails +1 +\\d+ +(\\d+/\\d+)").matcher(terminal.out());
+        Matcher next = Pattern.compile("mails +3 +\\d+ +((\\d+/\\d+)\\.0)").matcher(terminal.out());
         assertThat(next.find()).as(terminal.out()).isTrue();
 
         assertThat(run("outbox", "skip", "mails", "--up-to", "12")).isEqualTo(Exit.REJECTED);
@@ -249,9 +249,14 @@ class OwnMachineHttpTest {
         assertThat(run("outbox", "skip", "ma/ils", "--up-to", next.group(1)))
                 .isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("it has mails");
+        assertThat(run("outbox", "accept", "mails")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("nothing to accept");
         assertThat(run("outbox", "skip", "mails", "--up-to", next.group(1)))
                 .as(terminal.err())
                 .isZero();
+        assertThat(run("outbox", "list")).isZero();
+        assertThat(terminal.out()).containsPattern("mails +2 +\\d+ +" + next.group(2) + "\\.1");
+        assertThat(run("outbox", "skip", "mails", "--up-to", next.group(2))).isZero();
 
         assertThat(run("outbox", "list")).isZero();
         assertThat(terminal.out()).containsPattern("mails +0 +0");

@@ -1,17 +1,18 @@
 import { bytes, count, el, many, setText, show, span, table } from "./dom.js";
 
-const COLUMNS = ["Outbox", "Events", "Size", "Next entry", "Waiting for"];
+const COLUMNS = ["Outbox", "Events", "Size", "Next event", "Waiting for"];
 
 /** Timers that are due fire within this time, unless something is wrong. */
 const LATE_MILLIS = 1000;
 
 function row(outbox) {
-  const { name, oldest, problem } = outbox;
+  const { name, oldest, oldestPosition, problem } = outbox;
+  const position = oldestPosition == null ? "" : "." + oldestPosition;
   return { replica: null, away: false, notes: problem ? [el("span", { class: "bad" }, problem)] : [],
     cells: [
       el("th", { scope: "row" }, name), el("td", {}, count(outbox.events)),
       el("td", {}, bytes(outbox.bytes)),
-      el("td", {}, oldest ? oldest.epoch + "/" + oldest.index : "–"),
+      el("td", {}, oldest ? oldest.epoch + "/" + oldest.index + position : "–"),
       el("td", {}, oldest ? span(outbox.ageMillis) : "–")] };
 }
 

@@ -167,6 +167,15 @@ class SeatsFaultsIT {
         cluster.nodes.forEach(cluster::wipe);
         cluster.ringfence("restore seats.backup --group seats --replica r1 --data-dir r1");
         cluster.startAll(release, "-Dringfence.clock-offset=3d");
+        cluster.await(
+                "the read model is known to be from before the restore",
+                () ->
+                        cluster.get(cluster.leader(), "/v1/outboxes")
+                                .findValuesAsText("stopped")
+                                .contains("restored"));
+        cluster.ringfence(
+                "outbox accept history --timeout 30s --url http://127.0.0.1:"
+                        + cluster.follower().httpPort());
         cluster.awaitDrained();
         return seats;
     }

@@ -16,6 +16,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -23,12 +25,22 @@ import java.util.function.LongSupplier;
  * on this node. Thread-safe.
  */
 public final class GroupEffects {
-    private record Failure(int count, String error) {}
+    private record Failure(int count, String error, Optional<String> stopped) {}
+
+    private record Call(String subject, long startNanos, boolean slow) {
+        OutboxStatus.Call status() {
+            long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            return new OutboxStatus.Call(subject, ageMillis, slow);
+        }
+    }
 
     private final LongSupplier wallMillis;
     private final long outboxBytesMax;
     private final Set<String> handled = ConcurrentHashMap.newKeySet();
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
+    private final Map<String, Call> calls = new ConcurrentHashMap<>();
+    private final Set<String> accepted = ConcurrentHashMap.newKeySet();
+    private final AtomicLong attempts = new AtomicLong();
     private final EffectsMetrics metrics;
     private volatile PendingEffects applied = PendingEffects.NONE;
     private volatile boolean used;
@@ -94,22 +106,22 @@ public final class GroupEffects {
         return applied.outbox(outbox).contains(event);
     }
 
-    /** Waits until the outbox contains events after the given one, and returns them. */
-    public synchronized OutboxQueue awaitEvents(String outbox, EventId after)
+    /** Waits until the outbox contains events after the given one, and returns that state. */
+    public synchronized PendingEffects awaitEvents(String outbox, EventId after)
             throws InterruptedException {
-        OutboxQueue queue = applied.outbox(outbox).after(after);
-        while (queue.size() == 0) {
-            wait();
-            queue = applied.outbox(outbox).after(after);
-        }
-        return queue;
+        while (applied.outbox(outbox).after(after).size() == 0) wait();
+        return applied;
     }
 
-    /** Waits until the event leaves the outbox. Returns false on timeout. */
-    public synchronized boolean awaitRemoval(String outbox, EventId event, Duration atMost)
+    public PendingEffects pending() {
+        return applied;
+    }
+
+    /** Waits for a condition on the applied events or on acceptances. Returns false on timeout. */
+    public synchronized boolean await(BooleanSupplier condition, Duration atMost)
             throws InterruptedException {
         long end = System.nanoTime() + atMost.toNanos();
-        while (contains(outbox, event)) {
+        while (!condition.getAsBoolean()) {
             long left = end - System.nanoTime();
             if (left <= 0) return false;
             TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -117,14 +129,53 @@ public final class GroupEffects {
         return true;
     }
 
-    /** Records the last error, and the number of consecutive failures. */
+    /** Records the last error, and the number of consecutive failures. A stop stays. */
     public void failed(String outbox, int count, String error) {
-        failures.put(outbox, new Failure(count, error));
+        Optional<String> stopped =
+                Optional.ofNullable(failures.get(outbox)).flatMap(Failure::stopped);
+        failures.put(outbox, new Failure(count, error, stopped));
         metrics.deliveryFailed(outbox);
     }
 
-    public void succeeded(String outbox) {
+    /** Like {@link #failed}, for a position that an operator has to accept. */
+    public void stopped(String outbox, int count, String error, String kind) {
+        failures.put(outbox, new Failure(count, error, Optional.of(kind)));
+        metrics.deliveryFailed(outbox);
+    }
+
+    public synchronized void succeeded(String outbox) {
+        unaccept(outbox);
         failures.remove(outbox);
+    }
+
+    /** Has no effect unless the outbox has stopped, so it cannot cover a later stop. */
+    public synchronized void accept(String outbox) {
+        Failure failure = failures.get(outbox);
+        if (failure == null || failure.stopped().isEmpty()) return;
+        accepted.add(outbox);
+        notifyAll();
+    }
+
+    public void unaccept(String outbox) {
+        accepted.remove(outbox);
+    }
+
+    public boolean isAccepted(String outbox) {
+        return accepted.contains(outbox);
+    }
+
+    /** Orders the transactions of this node, also those of a handler that was registered again. */
+    public long nextAttempt() {
+        return attempts.incrementAndGet();
+    }
+
+    /** Records a call of the handler. */
+    public void calling(String outbox, String subject, long startNanos, boolean slow) {
+        calls.put(outbox, new Call(subject, startNanos, slow));
+    }
+
+    public void returned(String outbox) {
+        calls.remove(outbox);
     }
 
     public EffectsStatus status() {
@@ -148,7 +199,10 @@ public final class GroupEffects {
                 queue.oldest().map(e -> since(e.stampMillis())).orElse(0L),
                 handled.contains(outbox),
                 failure.map(Failure::count).orElse(0),
-                failure.map(Failure::error));
+                failure.map(Failure::error),
+                queue.oldest().map(e -> e.id().position()),
+                failure.flatMap(Failure::stopped),
+                Optional.ofNullable(calls.get(outbox)).map(Call::status));
     }
 
     private long since(long millis) {

@@ -39,6 +39,7 @@ public final class PublishedState {
     private volatile boolean allCanCloseSessions;
     private volatile Runnable onHalt = () -> {};
     private final LaterCommands laterCommands;
+    private final OverdueTasks overdueTasks = new OverdueTasks();
     private final List<Runnable> fenceListeners = new CopyOnWriteArrayList<>();
 
     public PublishedState() {
@@ -153,6 +154,10 @@ public final class PublishedState {
     /** Listeners are called when {@link #fence()} may have changed, and must not block. */
     public List<Runnable> fenceListeners() {
         return fenceListeners;
+    }
+
+    public OverdueTasks overdueTasks() {
+        return overdueTasks;
     }
 
     /** Whether every replica has been seen on a release that can close sessions. */

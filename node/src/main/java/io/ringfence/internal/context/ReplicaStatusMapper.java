@@ -20,6 +20,7 @@ import io.ringfence.protocol.leader.ClockReport;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -90,7 +91,11 @@ public final class ReplicaStatusMapper {
                 shared.decisions().usesEffects()
                         || shared.decisions().effects().wereUsed()
                         || s.log().format() == EntryEffects.FORMAT;
-        return used ? Optional.of(shared.decisions().effects().status()) : Optional.empty();
+        List<EffectsStatus.OverdueTask> tasks = shared.published().overdueTasks().status();
+        if (!used && tasks.isEmpty()) return Optional.empty();
+        EffectsStatus own = shared.decisions().effects().status();
+        return Optional.of(
+                new EffectsStatus(own.timers(), own.timersLateMillis(), own.outboxes(), tasks));
     }
 
     private RulesStatus rules(ReplicaState s, VolatileState volatileState) {

@@ -35,6 +35,7 @@ public final class StateGauges {
         gauges.registerMembers();
         gauges.registerSnapshots();
         gauges.registerServing();
+        gauges.registerTasks();
     }
 
     private void registerLog() {
@@ -116,6 +117,16 @@ public final class StateGauges {
                 .map(s -> meterFactory.clock().wallTime() - s.position().stampMillis())
                 .map(millis -> Math.max(0, millis) / 1_000.0)
                 .orElse(0.0);
+    }
+
+    private void registerTasks() {
+        meterFactory.gauge(
+                Gauge.builder(
+                                "ringfence.task.overdue",
+                                () -> published.overdueTasks().ageMillis() / 1e3)
+                        .baseUnit("seconds")
+                        .tags(tags)
+                        .description("How long a leader task has outlived its epoch, or 0."));
     }
 
     private void registerServing() {

@@ -10,27 +10,33 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
+import io.ringfence.outbox.internal.Position;
+import io.ringfence.outbox.internal.PositionedTarget;
 import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
+import io.ringfence.protocol.effects.PendingEffects;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Delivers one outbox while this node leads. It reads the state that the local replica has applied,
- * so every event is committed, and it remembers nothing from one epoch to the next.
+ * so every event is committed.
  */
 public final class OutboxDelivery<E, C> implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxDelivery.class);
@@ -46,37 +52,115 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private final EventSourcedMachine<?, C, E, ?> machine;
     private final Outbox<E, C> outbox;
     private final Requester<C, ?> requester;
+    private final HandlerCalls calls;
+
+    /** Present for a handler that stores its position. */
+    private final Optional<PositionedWrites<E>> positioned;
 
     // State of the current run.
+    private Leadership leadership;
     private EventId acknowledged;
     private int batchEvents;
     private int failures;
+    private boolean positionChecked;
 
     public OutboxDelivery(
             GroupContext shared,
             EventSourcedMachine<?, C, E, ?> machine,
             Outbox<E, C> outbox,
-            Requester<C, ?> requester) {
+            Requester<C, ?> requester,
+            DeliverySettings settings) {
         this.shared = shared;
         this.effects = shared.decisions().effects();
         this.machine = machine;
         this.outbox = outbox;
         this.requester = requester;
+        this.calls = new HandlerCalls(shared.group(), outbox.name(), effects, settings);
+        Duration timeout = settings.statementTimeout();
+        this.positioned =
+                positionedTarget(outbox)
+                        .map(
+                                target ->
+                                        new PositionedWrites<>(
+                                                shared, outbox.name(), target, timeout));
     }
 
+    @SuppressWarnings("unchecked") // such a target gets the events of its BatchHandler
+    private static <E> Optional<PositionedTarget<Published<E>>> positionedTarget(
+            Outbox<E, ?> outbox) {
+        return outbox instanceof Outbox.Batches<E, ?> batches
+                        && batches.handler() instanceof PositionedTarget<?> target
+                ? Optional.of((PositionedTarget<Published<E>>) target)
+                : Optional.empty();
+    }
+
+    /** Synchronized, because the next run may start before this one has returned. */
     @Override
-    public void run(Leadership leadership) throws InterruptedException {
+    public synchronized void run(Leadership current) throws InterruptedException {
+        leadership = current;
         acknowledged = EventId.ZERO;
         batchEvents = BATCH_EVENTS_MAX;
+        positionChecked = positioned.isEmpty();
         try {
             while (leadership.isActive()) {
-                List<OutboxEvent> batch = batch(effects.awaitEvents(outbox.name(), acknowledged));
-                if (outbox instanceof Outbox.Each<E, C> each) deliver(each, batch, leadership);
-                else deliver((Outbox.Batches<E, C>) outbox, batch, leadership);
+                try {
+                    if (positionChecked) deliverNext();
+                    else checkPosition(positioned.orElseThrow());
+                } catch (HandlerCalls.Unwanted e) {
+                    succeeded();
+                }
             }
         } finally {
+            calls.close();
             succeeded();
         }
+    }
+
+    /** Runs also while the outbox is empty, so that a stop shows at once and can be accepted. */
+    private void checkPosition(PositionedWrites<E> writes)
+            throws InterruptedException, HandlerCalls.Unwanted {
+        String subject = "the position of the read model";
+        boolean accepted = effects.isAccepted(outbox.name());
+        PendingEffects pending = effects.pending();
+        Position position;
+        try {
+            position =
+                    calls.call(
+                            subject,
+                            writes.write(leadership.token(), pending, List::of),
+                            () -> true);
+        } catch (ExecutionException e) {
+            failed(subject, e.getCause(), () -> !accepted && effects.isAccepted(outbox.name()));
+            return;
+        }
+        if (effects.isAccepted(outbox.name())) {
+            LOG.info(
+                    "the outbox {} of group {} continues after event {}: an operator accepted the"
+                            + " position of its read model",
+                    outbox.name(),
+                    shared.group(),
+                    position.event());
+        }
+        positionChecked = true;
+        succeeded();
+        // Records what leaders wrote before data format 3, so that a gap in it is noticed too.
+        if (isTracking()
+                && position.event().isAfter(pending.written(outbox.name()))
+                && position.event().entry().compareTo(leadership.token()) < 0) {
+            acknowledge(position.event(), Optional.empty());
+        }
+    }
+
+    private boolean isTracking() {
+        int format = shared.published().replica().orElseThrow().state().log().format();
+        return format >= EntryEffects.TRACKING_FORMAT;
+    }
+
+    private void deliverNext() throws InterruptedException, HandlerCalls.Unwanted {
+        PendingEffects pending = effects.awaitEvents(outbox.name(), acknowledged);
+        List<OutboxEvent> batch = batch(pending.outbox(outbox.name()).after(acknowledged));
+        if (outbox instanceof Outbox.Each<E, C> each) deliver(each, batch);
+        else deliver(batch, batchCall(pending, batch));
     }
 
     private List<OutboxEvent> batch(OutboxQueue queue) {
@@ -90,58 +174,89 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         return batch;
     }
 
-    private void deliver(
-            Outbox.Batches<E, C> target, List<OutboxEvent> batch, Leadership leadership)
-            throws InterruptedException {
-        try {
-            target.handler().handle(shared.group(), batch.stream().map(this::published).toList());
-        } catch (Throwable e) {
-            // Smaller batches get past the events before the one that fails.
-            batchEvents = 1;
-            failed(batch.get(0).id(), e, leadership);
-            return;
+    private Callable<?> batchCall(PendingEffects pending, List<OutboxEvent> batch) {
+        if (positioned.isPresent()) {
+            return positioned.get().write(leadership.token(), pending, () -> published(batch));
         }
-        batchEvents = Math.min(2 * batchEvents, BATCH_EVENTS_MAX);
-        acknowledge(batch.get(batch.size() - 1).id(), Optional.empty(), leadership);
+        return () -> {
+            ((Outbox.Batches<E, C>) outbox).handler().handle(shared.group(), published(batch));
+            return null;
+        };
     }
 
-    private void deliver(Outbox.Each<E, C> target, List<OutboxEvent> batch, Leadership leadership)
-            throws InterruptedException {
+    private void deliver(List<OutboxEvent> batch, Callable<?> call)
+            throws InterruptedException, HandlerCalls.Unwanted {
+        EventId first = batch.get(0).id();
+        EventId last = batch.get(batch.size() - 1).id();
+        String subject = batch.size() == 1 ? "event " + first : "events " + first + " to " + last;
+        int size = batchEvents;
+        // After a failure, smaller batches get past the events before the one that fails.
+        batchEvents = 1;
+        try {
+            calls.call(subject, call, () -> isWaiting(first));
+        } catch (ExecutionException e) {
+            failed(subject, e.getCause(), () -> !isWaiting(first));
+            return;
+        }
+        batchEvents = Math.min(2 * size, BATCH_EVENTS_MAX);
+        acknowledge(last, Optional.empty());
+    }
+
+    private void deliver(Outbox.Each<E, C> target, List<OutboxEvent> batch)
+            throws InterruptedException, HandlerCalls.Unwanted {
         long startNanos = System.nanoTime();
         EventId handled = acknowledged;
         for (OutboxEvent next : batch) {
             boolean overdue =
                     handled.isAfter(acknowledged)
                             && System.nanoTime() - startNanos > UNACKNOWLEDGED_NANOS;
-            if (overdue || !leadership.isActive() || !effects.contains(outbox.name(), next.id())) {
-                break;
-            }
+            if (overdue || !leadership.isActive() || !isWaiting(next.id())) break;
             Optional<Payload> command;
             try {
-                command =
-                        Objects.requireNonNull(
-                                        target.handler().handle(published(next)),
-                                        "the handler returned null")
-                                .map(this::encode);
-            } catch (Throwable e) {
-                acknowledge(handled, Optional.empty(), leadership);
-                failed(next.id(), e, leadership);
+                command = call(target, next, handled);
+            } catch (ExecutionException e) {
+                acknowledge(handled, Optional.empty());
+                failed("event " + next.id(), e.getCause(), () -> !isWaiting(next.id()));
                 return;
             }
             if (command.isPresent()) {
                 // If the command is rejected, its event is the oldest one, which skip removes.
-                acknowledge(handled, Optional.empty(), leadership);
-                acknowledge(next.id(), command, leadership);
+                acknowledge(handled, Optional.empty());
+                acknowledge(next.id(), command);
             }
             handled = next.id();
         }
-        acknowledge(handled, Optional.empty(), leadership);
+        acknowledge(handled, Optional.empty());
+    }
+
+    private Optional<Payload> call(Outbox.Each<E, C> target, OutboxEvent next, EventId handled)
+            throws ExecutionException, InterruptedException, HandlerCalls.Unwanted {
+        return calls.call(
+                "event " + next.id(),
+                () ->
+                        Objects.requireNonNull(
+                                        target.handler().handle(published(next)),
+                                        "the handler returned null")
+                                .map(this::encode),
+                () -> {
+                    // The event of a slow call becomes the oldest one, which skip removes.
+                    acknowledge(handled, Optional.empty());
+                    return isWaiting(next.id());
+                });
+    }
+
+    private boolean isWaiting(EventId event) {
+        return effects.contains(outbox.name(), event);
+    }
+
+    private List<Published<E>> published(List<OutboxEvent> batch) {
+        return batch.stream().map(this::published).toList();
     }
 
     private Published<E> published(OutboxEvent e) {
         E event = machine.events().decode(e.event().toByteArray());
-        return new Published<>(
-                e.id().entry(), e.id().position(), Instant.ofEpochMilli(e.stampMillis()), event);
+        Instant time = Instant.ofEpochMilli(e.stampMillis());
+        return new Published<>(e.id().entry(), e.id().position(), time, event, e.originText());
     }
 
     private Payload encode(C command) {
@@ -152,31 +267,33 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     }
 
     /** Repeats the acknowledgement until it is committed. The handler is not called again. */
-    private void acknowledge(EventId upTo, Optional<Payload> command, Leadership leadership)
-            throws InterruptedException {
+    private void acknowledge(EventId upTo, Optional<Payload> command) throws InterruptedException {
         if (!upTo.isAfter(acknowledged)) return;
-        Payload request = EffectsCodec.encode(new Acknowledgement(outbox.name(), upTo), command);
-        for (Outcome<Payload> outcome = send(request);
+        Acknowledgement done = new Acknowledgement(outbox.name(), upTo, positioned.isPresent());
+        Payload request = EffectsCodec.encode(done, command);
+        for (Outcome<Payload> outcome = send(ClientRequest.Kind.ACKNOWLEDGE, request);
                 !(outcome instanceof Outcome.Done<Payload>);
-                outcome = send(request)) {
-            if (!leadership.isActive()) throw new InterruptedException("the epoch has ended");
+                outcome = send(ClientRequest.Kind.ACKNOWLEDGE, request)) {
+            checkActive();
             if (outcome instanceof Outcome.Rejected<Payload> o
                     && o.rejection() instanceof Rejection.Failed rejected) {
                 String why =
                         "the command for event " + upTo + " was rejected: " + rejected.message();
-                pause(upTo, why, null);
+                pause(why, null, () -> !isWaiting(upTo));
             } else {
                 TimeUnit.MILLISECONDS.sleep(Backoff.after(1).toMillis());
             }
         }
         acknowledged = upTo;
+        positioned.ifPresent(writes -> writes.acknowledged(upTo));
         succeeded();
     }
 
-    private Outcome<Payload> send(Payload request) throws InterruptedException {
+    private Outcome<Payload> send(ClientRequest.Kind kind, Payload request)
+            throws InterruptedException {
         try {
             return requester
-                    .requestRaw(ClientRequest.Kind.ACKNOWLEDGE, request, ACKNOWLEDGE_TIMEOUT)
+                    .requestRaw(kind, request, ACKNOWLEDGE_TIMEOUT)
                     .toCompletableFuture()
                     .get();
         } catch (ExecutionException e) {
@@ -184,19 +301,41 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         }
     }
 
-    private void failed(EventId event, Throwable thrown, Leadership leadership)
-            throws InterruptedException {
-        // The handler may have interrupted itself.
-        Thread.interrupted();
+    private void checkActive() throws InterruptedException {
         if (!leadership.isActive()) throw new InterruptedException("the epoch has ended");
-        pause(
-                event,
-                "event " + event + ": " + FailureText.withClass(thrown),
-                failures == 0 ? thrown : null);
+    }
+
+    private void failed(String subject, Throwable thrown, BooleanSupplier over)
+            throws InterruptedException {
+        checkActive();
+        if (thrown instanceof PositionCheck.Mismatch mismatch) {
+            stop(mismatch);
+            return;
+        }
+        pause(subject + ": " + FailureText.withClass(thrown), failures == 0 ? thrown : null, over);
+    }
+
+    /** Waits for an operator, or for the next check: the database may have been put right. */
+    private void stop(PositionCheck.Mismatch mismatch) throws InterruptedException {
+        // A replaced leader would report its successor's position. A read tells it that it was.
+        send(ClientRequest.Kind.MEMBERS, Payload.EMPTY);
+        checkActive();
+        positionChecked = false;
+        positioned.orElseThrow().refused(mismatch.found);
+        String why =
+                mismatch.getMessage()
+                        + ". To continue with the read model as it is, run: ringfence outbox accept"
+                        + " "
+                        + outbox.name();
+        failures++;
+        LOG.error("the outbox {} of group {} has stopped: {}", outbox.name(), shared.group(), why);
+        effects.stopped(outbox.name(), failures, why, mismatch.kind);
+        effects.await(() -> effects.isAccepted(outbox.name()), Backoff.after(failures));
     }
 
     /** Logs the failure and backs off. {@code thrown} may be null, to omit the stack trace. */
-    private void pause(EventId event, String why, Throwable thrown) throws InterruptedException {
+    private void pause(String why, Throwable thrown, BooleanSupplier over)
+            throws InterruptedException {
         failures++;
         effects.failed(outbox.name(), failures, why);
         Duration pause = Backoff.after(failures);
@@ -207,7 +346,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                 pause.toMillis(),
                 why.replaceAll("\\R", " "),
                 thrown);
-        if (effects.awaitRemoval(outbox.name(), event, pause)) succeeded();
+        if (effects.await(over, pause) && positionChecked) succeeded();
     }
 
     private void succeeded() {

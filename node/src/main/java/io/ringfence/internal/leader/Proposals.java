@@ -7,6 +7,7 @@ import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Message;
 
 /** Turns requests into the messages that {@link LeaderRules} takes. */
@@ -23,7 +24,11 @@ final class Proposals {
             return new Local.Propose(number, command, m.session());
         }
         if (request instanceof LeaderMessage.Acknowledge m) {
-            return EffectsCodec.acknowledge(number, m.request());
+            MachineMessage.Acknowledge decoded = EffectsCodec.acknowledge(number, m.request());
+            if (EffectsCodec.isAcceptance(m.request())) {
+                shared.decisions().effects().accept(decoded.acknowledgement().outbox());
+            }
+            return decoded;
         }
         if (request instanceof LeaderMessage.Confirm) return new Local.Read(number);
         if (request instanceof LeaderMessage.TakeSnapshot) return new Local.MarkSnapshot(number);

@@ -161,15 +161,34 @@ final class WireValues {
                             .setFailures(each.failures());
             each.oldest().ifPresent(id -> outbox.setOldest(ProtoValues.record(id)));
             each.lastError().ifPresent(outbox::setLastError);
+            each.oldestPosition().ifPresent(outbox::setOldestPosition);
+            each.stopped().ifPresent(outbox::setStopped);
+            each.call().ifPresent(c -> outbox.setCall(call(c.subject(), c.ageMillis(), c.slow())));
         }
+        s.overdueTasks().forEach(t -> record.addOverdueTasks(call(t.name(), t.ageMillis(), true)));
         return record.build();
+    }
+
+    private static WireProto.Call call(String subject, long ageMillis, boolean slow) {
+        return WireProto.Call.newBuilder()
+                .setSubject(subject)
+                .setAgeMillis(ageMillis)
+                .setSlow(slow)
+                .build();
+    }
+
+    private static OutboxStatus.Call call(WireProto.Call r) {
+        return new OutboxStatus.Call(r.getSubject(), r.getAgeMillis(), r.getSlow());
     }
 
     private static EffectsStatus effects(WireProto.Effects r) {
         return new EffectsStatus(
                 r.getTimers(),
                 r.getTimersLateMillis(),
-                r.getOutboxesList().stream().map(WireValues::outbox).toList());
+                r.getOutboxesList().stream().map(WireValues::outbox).toList(),
+                r.getOverdueTasksList().stream()
+                        .map(t -> new EffectsStatus.OverdueTask(t.getSubject(), t.getAgeMillis()))
+                        .toList());
     }
 
     private static OutboxStatus outbox(WireProto.Outbox r) {
@@ -181,7 +200,10 @@ final class WireValues {
                 r.getAgeMillis(),
                 r.getHandled(),
                 r.getFailures(),
-                optional(r.hasLastError(), r.getLastError()));
+                optional(r.hasLastError(), r.getLastError()),
+                r.hasOldestPosition() ? Optional.of(r.getOldestPosition()) : Optional.empty(),
+                optional(r.hasStopped(), r.getStopped()),
+                r.hasCall() ? Optional.of(call(r.getCall())) : Optional.empty());
     }
 
     private static WireProto.SnapshotFailure record(SnapshotFailure failure) {

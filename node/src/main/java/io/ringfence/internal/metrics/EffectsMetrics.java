@@ -71,6 +71,10 @@ public final class EffectsMetrics {
         for (String outbox : names) deliveryFailures.computeIfAbsent(outbox, this::register);
     }
 
+    private long callAgeMillis(String outbox) {
+        return outboxes.apply(outbox).call().map(OutboxStatus.Call::ageMillis).orElse(0L);
+    }
+
     private Counter register(String outbox) {
         Tags own = tags.and("outbox", outbox);
         meterFactory.gauge(
@@ -90,6 +94,16 @@ public final class EffectsMetrics {
                         .baseUnit("seconds")
                         .tags(own)
                         .description("How long the oldest of these events has waited, or 0."));
+        meterFactory.gauge(
+                Gauge.builder("ringfence.outbox.call.age", () -> callAgeMillis(outbox) / 1e3)
+                        .baseUnit("seconds")
+                        .tags(own)
+                        .description("How long the current call of the handler has taken, or 0."));
+        meterFactory.gauge(
+                "ringfence.outbox.stopped",
+                own,
+                "1 while delivery waits for an operator to accept the read model's position.",
+                () -> outboxes.apply(outbox).stopped().isPresent() ? 1 : 0);
         return meterFactory.counter(
                 "ringfence.outbox.failures", own, "Attempts to deliver that failed.");
     }

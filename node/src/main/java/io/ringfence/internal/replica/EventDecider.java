@@ -15,6 +15,7 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Decision;
+import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
@@ -24,14 +25,27 @@ import java.util.Optional;
  *
  * @param bytesMax the maximum total size of one command's events, effects and reply
  * @param stepsMillis the sum of all clock steps before the entries that it decides
+ * @param origin drawn by each leader, so even a copy of all disks gives its new events other keys
  */
 record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine,
         int bytesMax,
         ReplicaMetrics metrics,
         LeaderDecisions decisions,
-        long stepsMillis)
+        long stepsMillis,
+        long origin)
         implements DecidingState.Decider<S> {
+    private static final SecureRandom ORIGINS = new SecureRandom();
+
+    EventDecider(
+            EventSourcedMachine<S, C, ?, ?> machine,
+            int bytesMax,
+            ReplicaMetrics metrics,
+            LeaderDecisions decisions,
+            long stepsMillis) {
+        this(machine, bytesMax, metrics, decisions, stepsMillis, ORIGINS.nextLong() | 1);
+    }
+
     @Override
     public Decision<S> decide(S state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
@@ -80,7 +94,7 @@ record EventDecider<S, C>(
 
     @Override
     public EventDecider<S, C> afterSteps(long sumMillis) {
-        return new EventDecider<>(machine, bytesMax, metrics, decisions, sumMillis);
+        return new EventDecider<>(machine, bytesMax, metrics, decisions, sumMillis, origin);
     }
 
     @Override

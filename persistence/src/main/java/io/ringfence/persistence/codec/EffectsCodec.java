@@ -37,6 +37,7 @@ public final class EffectsCodec {
                 Proto.Effects.newBuilder()
                         .addAllCancelled(effects.cancelled())
                         .addAllOutboxes(effects.outboxes());
+        if (effects.origin() != 0) record.setOrigin(effects.origin());
         effects.fired().ifPresent(record::setFired);
         effects.acknowledged().ifPresent(a -> record.setAcknowledged(record(a)));
         effects.scheduled().forEach(timer -> record.addScheduled(record(timer)));
@@ -51,7 +52,8 @@ public final class EffectsCodec {
                         : Optional.empty(),
                 p.getCancelledList(),
                 p.getScheduledList().stream().map(EffectsCodec::timer).toList(),
-                p.getOutboxesList());
+                p.getOutboxesList(),
+                p.getOrigin());
     }
 
     private static Proto.ScheduledTimer record(ScheduledTimer timer) {
@@ -71,17 +73,20 @@ public final class EffectsCodec {
     }
 
     private static Proto.Acknowledgement record(Acknowledgement a) {
-        return Proto.Acknowledgement.newBuilder()
-                .setOutbox(a.outbox())
-                .setEntry(proto(a.upTo().entry()))
-                .setPosition(a.upTo().position())
-                .build();
+        Proto.Acknowledgement.Builder record =
+                Proto.Acknowledgement.newBuilder()
+                        .setOutbox(a.outbox())
+                        .setEntry(proto(a.upTo().entry()))
+                        .setPosition(a.upTo().position());
+        if (a.written()) record.setWritten(true);
+        return record.build();
     }
 
     private static Acknowledgement acknowledgement(Proto.Acknowledgement p) {
         require(p.hasOutbox() && p.hasPosition(), "acknowledgement");
         EntryId entry = entryId(p.hasEntry(), p.getEntry(), "acknowledged entry");
-        return new Acknowledgement(p.getOutbox(), new EventId(entry, p.getPosition()));
+        return new Acknowledgement(
+                p.getOutbox(), new EventId(entry, p.getPosition()), p.getWritten());
     }
 
     /** The payload of a request to the leader. */
@@ -90,6 +95,25 @@ public final class EffectsCodec {
                 Proto.Acknowledge.newBuilder().setAcknowledgement(record(acknowledgement));
         command.ifPresent(c -> record.setCommand(UnsafeByteOperations.unsafeWrap(c.buffer())));
         return Payload.wrap(record.build().toByteArray());
+    }
+
+    /** A request that removes no event, and accepts the position of the outbox's read model. */
+    public static Payload encodeAcceptance(String outbox) {
+        return Payload.wrap(
+                Proto.Acknowledge.newBuilder()
+                        .setAcknowledgement(record(new Acknowledgement(outbox, EventId.ZERO)))
+                        .setAcceptsPosition(true)
+                        .build()
+                        .toByteArray());
+    }
+
+    public static boolean isAcceptance(Payload request) {
+        return RecordDecoder.decode(
+                "Acknowledge",
+                Proto.Acknowledge.parser(),
+                request.toByteArray(),
+                0,
+                Proto.Acknowledge::getAcceptsPosition);
     }
 
     /** Decodes such a payload into the protocol's request with that request id. */
@@ -111,13 +135,14 @@ public final class EffectsCodec {
     /** The snapshot records, as consecutive parts. Each record is encoded on demand. */
     public static List<Iterator<byte[]>> encode(PendingEffects pending) {
         long events = pending.outboxes().values().stream().mapToLong(OutboxQueue::size).sum();
-        Proto.EffectsTable table =
+        Proto.EffectsTable.Builder table =
                 Proto.EffectsTable.newBuilder()
                         .setTimers(pending.timers().size())
-                        .setEvents(events)
-                        .build();
+                        .setEvents(events);
+        pending.written()
+                .forEach((name, upTo) -> table.addWritten(record(new Acknowledgement(name, upTo))));
         List<Iterator<byte[]>> parts = new ArrayList<>();
-        parts.add(List.of(table.toByteArray()).iterator());
+        parts.add(List.of(table.build().toByteArray()).iterator());
         parts.add(pending.timers().stream().map(timer -> record(timer).toByteArray()).iterator());
         pending.outboxes()
                 .forEach(
@@ -130,13 +155,15 @@ public final class EffectsCodec {
     }
 
     private static Proto.OutboxEvent record(String outbox, OutboxEvent e) {
-        return Proto.OutboxEvent.newBuilder()
-                .setOutbox(outbox)
-                .setEntry(proto(e.id().entry()))
-                .setPosition(e.id().position())
-                .setStampMillis(e.stampMillis())
-                .setEvent(UnsafeByteOperations.unsafeWrap(e.event().buffer()))
-                .build();
+        Proto.OutboxEvent.Builder record =
+                Proto.OutboxEvent.newBuilder()
+                        .setOutbox(outbox)
+                        .setEntry(proto(e.id().entry()))
+                        .setPosition(e.id().position())
+                        .setStampMillis(e.stampMillis())
+                        .setEvent(UnsafeByteOperations.unsafeWrap(e.event().buffer()));
+        if (e.origin() != 0) record.setOrigin(e.origin());
+        return record.build();
     }
 
     /** Consumes exactly the records that {@link #encode(PendingEffects)} produced. */
@@ -152,6 +179,10 @@ public final class EffectsCodec {
                             return p;
                         });
         PendingEffects pending = PendingEffects.NONE;
+        for (Proto.Acknowledgement each : table.getWrittenList()) {
+            Acknowledgement written = acknowledgement(each);
+            pending = pending.withWritten(written.outbox(), written.upTo());
+        }
         for (long i = 0; i < table.getTimers(); i++) {
             pending =
                     pending.with(
@@ -180,7 +211,8 @@ public final class EffectsCodec {
         return new OutboxEvent(
                 new EventId(entryId(p.hasEntry(), p.getEntry(), "event's entry"), p.getPosition()),
                 number(p.hasStampMillis(), p.getStampMillis(), "event's time"),
-                Payload.wrap(p.getEvent().toByteArray()));
+                Payload.wrap(p.getEvent().toByteArray()),
+                p.getOrigin());
     }
 
     /**

@@ -68,6 +68,11 @@ public record DecidingState<S>(
             return Long.MAX_VALUE;
         }
 
+        /** For the keys of the events that this leader publishes: random, and never 0. */
+        default long origin() {
+            return 1;
+        }
+
         /** Whether the application is known in advance to use timers or outboxes. */
         default boolean usesEffects() {
             return false;
@@ -143,10 +148,14 @@ public record DecidingState<S>(
                         decision.reply(),
                         decision.refusal(),
                         session,
-                        effects.effective(decision.effects()));
+                        recorded(decision.effects()));
         Remembered what = Remembered.of(command.id(), content);
         Sessions after = session.map(s -> admitted.remember(s, what)).orElse(admitted);
         return appended(command.id(), command.stampMillis(), content, decision, after);
+    }
+
+    private EntryEffects recorded(EntryEffects decided) {
+        return effects.effective(decided).in(format, machine.origin());
     }
 
     private Decided appended(
@@ -198,7 +207,7 @@ public record DecidingState<S>(
                 decision.refusal().isPresent()
                         ? EntryEffects.of(
                                 List.of(), List.of(timer.postponed(stampMillis)), List.of())
-                        : effects.effective(decision.effects()).firing(timer.key(), stampMillis);
+                        : recorded(decision.effects()).firing(timer.key(), stampMillis);
         return appended(
                 id, stampMillis, Content.Decided.of(decision.events(), result), decision, sessions);
     }
@@ -220,7 +229,7 @@ public record DecidingState<S>(
         if (decision.refusal().isPresent()) {
             return new Acknowledged.Rejected(decision.refusal().get());
         }
-        EntryEffects result = effects.effective(decision.effects()).acknowledging(acknowledgement);
+        EntryEffects result = recorded(decision.effects().acknowledging(acknowledgement));
         Content.Decided content = Content.Decided.of(decision.events(), result);
         return new Acknowledged.Accepted(appended(id, stampMillis, content, decision, sessions));
     }

@@ -32,6 +32,8 @@ final class SimEffects {
     private static final String OVERDUE = "no decision sees an overdue timer";
     private static final String DELIVERED = "first deliveries are in order, and nothing is dropped";
     private static final String ONCE = "the command of an acknowledgement is decided once";
+    private static final String KEYS =
+            "an event has an origin from data format 3 on, and not before";
     private static final String OUTBOX = "out";
 
     /** Each decision depends on its entry alone. */
@@ -85,19 +87,28 @@ final class SimEffects {
         }
     }
 
-    /** After one committed entry: the product's state, and the model's. */
+    /**
+     * After one committed entry: the product's state, and the model's. See {@link SimReadModel} for
+     * {@code owed}.
+     */
     private record Step(
             EntryId id,
             PendingEffects pending,
             NavigableMap<String, Long> timers,
-            List<EventId> outbox) {}
+            List<EventId> outbox,
+            int format,
+            EventId owed) {}
 
     private static final Step START =
-            new Step(EntryId.ZERO, PendingEffects.NONE, new TreeMap<>(), List.of());
+            new Step(
+                    EntryId.ZERO, PendingEffects.NONE, new TreeMap<>(), List.of(), 0, EventId.ZERO);
 
     private final List<Step> steps = new ArrayList<>();
     private final Set<EventId> delivered = new HashSet<>();
+    private final SimReadModel readModel = new SimReadModel();
     private boolean premature;
+    private boolean skipsCountAsWritten;
+    private boolean deliveriesCountAsWritten = true;
     private long fired;
     private long postponed;
     private long acknowledged;
@@ -106,6 +117,14 @@ final class SimEffects {
     /** From now on the consumer reads the leader's speculative state. */
     void deliverAtOnce() {
         premature = true;
+    }
+
+    void countSkipsAsWritten() {
+        skipsCountAsWritten = true;
+    }
+
+    void forgetWhatWasWritten() {
+        deliveriesCountAsWritten = false;
     }
 
     void cutAfter(int index) {
@@ -124,7 +143,18 @@ final class SimEffects {
         Step before = step(steps.size());
         if (!(entry.content() instanceof Content.Decided c)
                 || (c.effects().isEmpty() && before.timers().isEmpty())) {
-            steps.add(new Step(entry.id(), before.pending(), before.timers(), before.outbox()));
+            int format =
+                    entry.content() instanceof Content.VersionRaised v
+                            ? v.format()
+                            : before.format();
+            steps.add(
+                    new Step(
+                            entry.id(),
+                            before.pending(),
+                            before.timers(),
+                            before.outbox(),
+                            format,
+                            before.owed()));
             return;
         }
         Step next =
@@ -133,7 +163,10 @@ final class SimEffects {
                         before.pending()
                                 .after(entry.id(), entry.stampMillis(), c.events(), c.effects()),
                         timers(before.timers(), entry, c),
-                        outbox(before.outbox(), entry, c));
+                        outbox(before.outbox(), entry, c),
+                        before.format(),
+                        owed(before, c));
+        checkOrigin(next, entry);
         NavigableMap<String, Long> timers = new TreeMap<>();
         next.pending().timers().forEach(timer -> timers.put(timer.key(), timer.atMillis()));
         List<EventId> events =
@@ -144,6 +177,24 @@ final class SimEffects {
                 entry.id().toString(),
                 next);
         steps.add(next);
+    }
+
+    /** The consumer acknowledges an event, and the operator skips an entry. */
+    private static EventId owed(Step before, Content.Decided c) {
+        return c.effects()
+                .acknowledged()
+                .map(Acknowledgement::upTo)
+                .filter(upTo -> upTo.position() == 0 && before.format() >= 3)
+                .map(before.owed()::max)
+                .orElse(before.owed());
+    }
+
+    /** An earlier build may deliver until data format 3, and would give the event another key. */
+    private static void checkOrigin(Step after, Entry entry) {
+        for (OutboxEvent each : after.pending().outbox(OUTBOX).events()) {
+            if (!each.id().entry().equals(entry.id())) continue;
+            Ledger.check((each.origin() != 0) == (after.format() >= 3), KEYS, entry.toString());
+        }
     }
 
     private NavigableMap<String, Long> timers(
@@ -179,7 +230,7 @@ final class SimEffects {
             while (!after.isEmpty() && !after.get(0).isAfter(upTo)) {
                 Ledger.check(delivered.contains(after.remove(0)), DELIVERED, "at", entry);
             }
-            if (before.contains(upTo)) acknowledged++;
+            if (after.size() < before.size()) acknowledged++;
             else repeated++;
         }
         if (!c.effects().outboxes().isEmpty()) after.add(new EventId(entry.id(), 0));
@@ -213,16 +264,31 @@ final class SimEffects {
                     event + " overtakes " + earlier);
         }
         delivered.add(event);
+        int fault = Math.floorMod(tick.chance() >> 2, 8);
+        if (fault == 0) {
+            EventId upTo = EventId.endOf(event.entry());
+            Acknowledgement skip = new Acknowledgement(OUTBOX, upTo, skipsCountAsWritten);
+            return List.of(
+                    tick,
+                    new MachineMessage.Acknowledge(ledger.onInvoked(), skip, Optional.empty()));
+        }
+        if (fault == 1) readModel.loseLatestRow();
+        readModel.write(event, read.written(OUTBOX), step(n.applied).owed());
         Optional<Payload> command =
                 Optional.of(Payload.utf8("a" + tick.chance())).filter(any -> index % 2 == 0);
         return List.of(
                 tick,
                 new MachineMessage.Acknowledge(
-                        ledger.onInvoked(), new Acknowledgement(OUTBOX, event), command));
+                        ledger.onInvoked(),
+                        new Acknowledgement(OUTBOX, event, deliveriesCountAsWritten),
+                        command));
     }
 
-    /** The numbers of fired and postponed timers, and of first and repeated acknowledgements. */
+    /**
+     * The numbers of fired and postponed timers, of first and repeated acknowledgements, and of
+     * gaps.
+     */
     long[] counts() {
-        return new long[] {fired, postponed, acknowledged, repeated};
+        return new long[] {fired, postponed, acknowledged, repeated, readModel.gaps()};
     }
 }

@@ -39,7 +39,8 @@ final class SimResult {
                 "timers fired",
                 "timers postponed",
                 "events acknowledged",
-                "events acknowledged again");
+                "events acknowledged again",
+                "gaps in a read model");
     }
 
     private static void count(Simulation run, long[] counts, String... events) {

@@ -132,6 +132,13 @@ class SimulationTest {
     }
 
     @Test
+    void aGapThatIsMissedOrImaginedIsFound() {
+        assertFound(
+                SimReadModel.NOTICED, w -> w.ledger().decisions().effects().forgetWhatWasWritten());
+        assertFound(SimReadModel.REAL, w -> w.ledger().decisions().effects().countSkipsAsWritten());
+    }
+
+    @Test
     @DisplayName("E7 a decision that is answered before its commit is found")
     void anEarlyAnswerIsFound() {
         assertFound("what is answered is committed", w -> w.clients().respondBeforeCommit());

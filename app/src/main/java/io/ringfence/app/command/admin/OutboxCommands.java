@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "outbox",
-        description = "Shows the outboxes of an application's group, and skips events.",
+        description = "Shows the outboxes of an application's group, and resumes blocked ones.",
         synopsisSubcommandLabel = "COMMAND")
 public final class OutboxCommands {
     /** One line for each outbox that is not being delivered, with the reason. */
@@ -32,6 +32,26 @@ public final class OutboxCommands {
             }
         }
         return lines;
+    }
+
+    /** One line for each leader task that has not returned after its epoch. */
+    static List<String> overdueTasks(JsonNode tasks) {
+        List<String> lines = new ArrayList<>();
+        for (JsonNode each : tasks) {
+            long seconds = each.path("ageMillis").asLong() / 1000;
+            String name = Table.plain(each.path("name").asText());
+            lines.add("task " + name + " has not returned, " + seconds + " s after its epoch");
+        }
+        return lines;
+    }
+
+    /** An earlier build reports only the entry of the next event. */
+    private static String next(JsonNode outbox) {
+        JsonNode position = outbox.path("oldestPosition");
+        return outbox.at("/oldest/epoch").asLong()
+                + "/"
+                + outbox.at("/oldest/index").asLong()
+                + (position.isNumber() ? "." + position.asInt() : "");
     }
 
     @Command(
@@ -53,17 +73,18 @@ public final class OutboxCommands {
                             number("EVENTS"),
                             number("BYTES"),
                             number("NEXT"),
-                            number("WAITING"));
+                            number("WAITING"),
+                            number("CALL"));
             for (JsonNode each : outboxes) {
-                JsonNode next = each.path("oldest");
+                JsonNode call = each.path("callAgeMillis");
+                boolean waiting = each.path("oldest").isObject();
                 table.row(
                         each.path("name").asText(),
                         each.path("events").asLong(),
                         each.path("bytes").asLong(),
-                        next.isObject()
-                                ? next.path("epoch").asLong() + "/" + next.path("index").asLong()
-                                : "-",
-                        next.isObject() ? each.path("ageMillis").asLong() / 1000 + " s" : "-");
+                        waiting ? next(each) : "-",
+                        waiting ? each.path("ageMillis").asLong() / 1000 + " s" : "-",
+                        call.isNumber() ? call.asLong() / 1000 + " s" : "-");
             }
             List<String> lines = new ArrayList<>(table.lines());
             lines.addAll(problems(outboxes));
@@ -81,11 +102,11 @@ public final class OutboxCommands {
 
         @Option(
                 names = "--up-to",
-                paramLabel = "E/I",
+                paramLabel = "E/I[.P]",
                 required = true,
                 description =
-                        "The last entry whose events are removed, as outbox list prints it under"
-                                + " NEXT.")
+                        "The last event that is removed, as outbox list prints it under NEXT, such"
+                            + " as 3/1207.1. An entry, such as 3/1207, stands for all its events.")
         private String upTo;
 
         @Override
@@ -97,7 +118,29 @@ public final class OutboxCommands {
                             + NodeCalls.escaped(upTo);
             return printResult(
                     sendForJson(client().request(path).as("POST")),
-                    "skipped the events of " + name + " up to entry " + upTo);
+                    "skipped the events of "
+                            + name
+                            + " up to "
+                            + (upTo.contains(".") ? "event " : "entry ")
+                            + upTo);
+        }
+    }
+
+    @Command(
+            name = "accept",
+            description =
+                    "Resumes an outbox that has stopped at a gap in its read model, or at the"
+                            + " position of another group. Lost events stay lost.")
+    public static final class Accept extends ClientCommand {
+        @Parameters(paramLabel = "OUTBOX", description = "The name of the outbox.")
+        private String name;
+
+        @Override
+        public Integer call() {
+            String path = "/v1/outboxes/" + NodeCalls.escaped(name) + "/accept";
+            return printResult(
+                    sendForJson(client().request(path).as("POST")),
+                    "accepted the position of " + name + "; delivery continues");
         }
     }
 }

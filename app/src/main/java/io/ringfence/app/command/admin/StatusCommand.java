@@ -135,6 +135,7 @@ public final class StatusCommand extends ClientCommand {
             remarks.add(timers(r.path("timers")));
             remarks.addAll(OutboxCommands.problems(r.path("outboxes")));
         }
+        if (isReachable(r)) remarks.addAll(OutboxCommands.overdueTasks(r.path("overdueTasks")));
         return remarks;
     }
 

@@ -1,5 +1,6 @@
 package io.ringfence.http.internal.routes;
 
+import io.ringfence.api.Outcome;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
@@ -18,9 +19,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code /v1/outboxes}: the outboxes as the leader sees them, and skipping their events. */
+/**
+ * {@code /v1/outboxes}: the outboxes as the leader sees them, and the commands that resume them.
+ */
 final class OutboxRoutes {
-    private static final Pattern ENTRY = Pattern.compile("([1-9]\\d{0,17})/([1-9]\\d{0,17})");
+    /** An entry, an event, or the key of an event. */
+    private static final Pattern UP_TO =
+            Pattern.compile(
+                    "([1-9]\\d{0,17})/([1-9]\\d{0,17})(?:\\.(\\d{1,9})(?:-[0-9a-f]{16})?)?");
 
     private final HttpSettings settings;
     private final OperatedGroup<?, ?> group;
@@ -32,7 +38,12 @@ final class OutboxRoutes {
 
     void addTo(Routes routes) {
         routes.on("GET", "/v1/outboxes", Access.STATUS, this::list)
-                .on("POST", "/v1/outboxes/" + Routes.NAME + "/skip", Access.OPERATE, this::skip);
+                .on("POST", "/v1/outboxes/" + Routes.NAME + "/skip", Access.OPERATE, this::skip)
+                .on(
+                        "POST",
+                        "/v1/outboxes/" + Routes.NAME + "/accept",
+                        Access.OPERATE,
+                        this::accept);
     }
 
     private CompletionStage<Response> list(Request request) {
@@ -46,14 +57,26 @@ final class OutboxRoutes {
     private CompletionStage<Response> skip(Request request, String encoded) {
         Duration within = Requests.timeout(request, settings);
         String name = PercentEncoding.decode("outbox", encoded);
-        Matcher upTo = ENTRY.matcher(request.query("up-to").orElse(""));
+        Matcher upTo = UP_TO.matcher(request.query("up-to").orElse(""));
         if (!upTo.matches()) {
-            throw Refusal.badRequest("up-to must be the id of an entry, such as 3/1207");
+            throw Refusal.badRequest(
+                    "up-to must be the id of an entry, such as 3/1207, or of an event, such as"
+                            + " 3/1207.1");
         }
         EntryId last = EntryId.of(Long.parseLong(upTo.group(1)), Long.parseLong(upTo.group(2)));
+        int position = upTo.group(3) == null ? Integer.MAX_VALUE : Integer.parseInt(upTo.group(3));
+        return respond(group.toLeader().skip(name, last, position, within), within);
+    }
+
+    private CompletionStage<Response> accept(Request request, String encoded) {
+        Duration within = Requests.timeout(request, settings);
+        String name = PercentEncoding.decode("outbox", encoded);
+        return respond(group.toLeader().acceptPosition(name, within), within);
+    }
+
+    private static CompletionStage<Response> respond(
+            CompletionStage<Outcome<EntryId>> outcome, Duration within) {
         return Outcomes.toResponse(
-                group.toLeader().skip(name, last, within),
-                within,
-                done -> Json.response(200, Json.entryId(done.result())));
+                outcome, within, done -> Json.response(200, Json.entryId(done.result())));
     }
 }

@@ -62,6 +62,8 @@ record GroupHealth(State state, String summary, List<String> missing) {
                     .degradedBy("Quarantined", quarantined(replicas))
                     .degradedBy("Halted", halted(replicas))
                     .degradedBy("Snapshots fail", failingSnapshots(replicas))
+                    .degradedBy("Outboxes are blocked", DeliveryHealth.blockedOutboxes(replicas))
+                    .degradedBy("Tasks have not returned", DeliveryHealth.overdueTasks(replicas))
                     .warning(clock(replicas).map(ClockStatus::warnings).orElse(List.of()));
         }
         if (serving instanceof ServingState.NotServing s) return notServing(s, List.of());

@@ -93,6 +93,9 @@ public final class StatusJson {
                         effects -> {
                             json.put("timers", timers(effects));
                             json.put("outboxes", outboxes(effects.outboxes()));
+                            json.put(
+                                    "overdueTasks",
+                                    effects.overdueTasks().stream().map(StatusJson::of).toList());
                         });
         return json;
     }
@@ -123,11 +126,21 @@ public final class StatusJson {
         json.put("events", outbox.events());
         json.put("bytes", outbox.bytes());
         json.put("oldest", outbox.oldest().map(Json::entryId).orElse(null));
+        json.put("oldestPosition", outbox.oldestPosition().orElse(null));
         json.put("ageMillis", outbox.ageMillis());
         json.put("handled", outbox.handled());
         json.put("failures", outbox.failures());
         json.put("lastError", outbox.lastError().orElse(null));
+        json.put("stopped", outbox.stopped().orElse(null));
+        json.put("callAgeMillis", outbox.call().map(OutboxStatus.Call::ageMillis).orElse(null));
         json.put("problem", outbox.problem().orElse(null));
+        return json;
+    }
+
+    private static Map<String, Object> of(EffectsStatus.OverdueTask task) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("name", task.name());
+        json.put("ageMillis", task.ageMillis());
         return json;
     }
 

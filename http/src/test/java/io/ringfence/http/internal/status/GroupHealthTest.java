@@ -3,9 +3,12 @@ package io.ringfence.http.internal.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.ClockStatus;
+import io.ringfence.EffectsStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.http.Replicas;
 import io.ringfence.http.internal.status.GroupHealth.State;
+import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
@@ -46,7 +49,7 @@ class GroupHealthTest {
                 List.of(R1, R2, Replicas.patient("r3", "it differs at 20", 1, 2)),
                 State.DEGRADED,
                 "Degraded: 2 of 3 replicas, one more loss stops writes. Quarantined: r3 (it differs"
-                    + " at 20)",
+                        + " at 20)",
                 "r3");
     }
 
@@ -58,6 +61,44 @@ class GroupHealthTest {
                 List.of(Replicas.leader("r1", clock), R2, R3),
                 State.HEALTHY,
                 "Healthy: 3 of 3 replicas, 1 may fail. Warning: " + warning);
+    }
+
+    private static OutboxStatus outbox(
+            String name, long ageMillis, String stopped, long callMillis) {
+        return new OutboxStatus(
+                name,
+                1,
+                300,
+                Optional.of(EntryId.of(3, 17)),
+                ageMillis,
+                true,
+                1,
+                Optional.of("refused"),
+                Optional.of(0),
+                Optional.of(stopped).filter(kind -> !kind.isEmpty()),
+                Optional.of(new OutboxStatus.Call("event 3/17.0", callMillis, callMillis > 0)));
+    }
+
+    @Test
+    void blockedOutboxesAndOverdueTasksAreNamed() {
+        List<OutboxStatus> outboxes =
+                List.of(
+                        outbox("brief", 9_999, "", 0),
+                        outbox("failing", 10_000, "", 0),
+                        outbox("history", 0, "gap", 0),
+                        outbox("mails", 45_000, "", 42_000));
+        var tasks = List.of(new EffectsStatus.OverdueTask("g-report", 12_000));
+
+        assertHealth(
+                List.of(
+                        Replicas.with(R1, new EffectsStatus(0, 0, outboxes)),
+                        Replicas.with(R2, new EffectsStatus(0, 0, List.of(), tasks)),
+                        R3),
+                State.DEGRADED,
+                "Degraded: 3 of 3 replicas, 1 may fail. Outboxes are blocked: failing (failing, an"
+                    + " event has waited for 10 s), history (its read model has a gap), mails (a"
+                    + " call has not returned for 42 s). Tasks have not returned: g-report on r2"
+                    + " (for 12 s)");
     }
 
     @Test

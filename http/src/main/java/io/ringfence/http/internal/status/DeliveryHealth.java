@@ -1,0 +1,66 @@
+package io.ringfence.http.internal.status;
+
+import io.ringfence.EffectsStatus;
+import io.ringfence.ReplicaStatus;
+import io.ringfence.outbox.OutboxStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What the health summary says about outboxes and leader tasks. */
+final class DeliveryHealth {
+    /** Failures degrade the health once they have delayed an event for this long. */
+    private static final long DELAYED_MILLIS = 10_000;
+
+    private DeliveryHealth() {}
+
+    /** Only a node that leads has calls and failures. */
+    static List<String> blockedOutboxes(List<ReplicaStatus> replicas) {
+        return replicas.stream()
+                .flatMap(each -> effects(each).stream())
+                .flatMap(effects -> effects.outboxes().stream())
+                .flatMap(o -> cause(o).map(cause -> o.name() + " (" + cause + ")").stream())
+                .toList();
+    }
+
+    private static Optional<String> cause(OutboxStatus outbox) {
+        if (outbox.stopped().isPresent()) return outbox.stopped().map(DeliveryHealth::stop);
+        Optional<OutboxStatus.Call> slow = outbox.call().filter(OutboxStatus.Call::slow);
+        if (slow.isPresent()) {
+            return Optional.of("a call has not returned for " + seconds(slow.get().ageMillis()));
+        }
+        boolean failing = outbox.failures() > 0 && outbox.ageMillis() >= DELAYED_MILLIS;
+        if (!failing) return Optional.empty();
+        return Optional.of("failing, an event has waited for " + seconds(outbox.ageMillis()));
+    }
+
+    private static String stop(String kind) {
+        return switch (kind) {
+            case "gap" -> "its read model has a gap";
+            case "foreign" -> "another group wrote its read model";
+            case "restored" -> "its read model was written before the group was restored";
+            default -> kind;
+        };
+    }
+
+    static List<String> overdueTasks(List<ReplicaStatus> replicas) {
+        List<String> tasks = new ArrayList<>();
+        for (ReplicaStatus each : replicas) {
+            for (var task : effects(each).map(EffectsStatus::overdueTasks).orElse(List.of())) {
+                tasks.add(
+                        "%s on %s (for %s)"
+                                .formatted(task.name(), each.replica(), seconds(task.ageMillis())));
+            }
+        }
+        return tasks;
+    }
+
+    private static String seconds(long millis) {
+        return (millis / 1000) + " s";
+    }
+
+    /** The last status of a node that is down says nothing about its threads now. */
+    private static Optional<EffectsStatus> effects(ReplicaStatus replica) {
+        return replica.effects().filter(any -> replica.reachable());
+    }
+}

@@ -1,0 +1,139 @@
+package io.ringfence.internal.delivery;
+
+import io.ringfence.fence.internal.OpenConnections;
+import io.ringfence.internal.context.GroupEffects;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls the handler of one outbox on another thread, so that the delivery can abandon a call that
+ * does not return. Used by one thread at a time.
+ */
+final class HandlerCalls {
+    private static final Logger LOG = LoggerFactory.getLogger(HandlerCalls.class);
+    private static final long CHECK_MILLIS = 100;
+
+    /** An abandoned call gets this long to return, before the handler is called again. */
+    private static final long GRACE_MILLIS = 1_000;
+
+    /** With so many threads stuck, timeouts abandon no further call. An operator still can. */
+    private static final int STUCK_MAX = 8;
+
+    private final String group;
+    private final String outbox;
+    private final GroupEffects effects;
+    private final DeliverySettings settings;
+    private final List<ExecutorService> stuck = new ArrayList<>();
+    private ExecutorService thread;
+    private OpenConnections connections;
+
+    /** Asked repeatedly while a call is in flight. */
+    interface Waiting {
+        boolean isStillWanted() throws InterruptedException;
+    }
+
+    /** The call was abandoned because it is no longer wanted. */
+    static final class Unwanted extends Exception {}
+
+    HandlerCalls(String group, String outbox, GroupEffects effects, DeliverySettings settings) {
+        this.group = group;
+        this.outbox = outbox;
+        this.effects = effects;
+        this.settings = settings;
+    }
+
+    /**
+     * @param subject for the status and the log, such as {@code event 3/17.1}
+     * @throws ExecutionException with what the handler threw, or with a timeout
+     */
+    <T> T call(String subject, Callable<T> handler, Waiting waiting)
+            throws ExecutionException, InterruptedException, Unwanted {
+        if (thread == null) start();
+        long startNanos = System.nanoTime();
+        Future<T> result = thread.submit(handler);
+        effects.calling(outbox, subject, startNanos, false);
+        try {
+            return await(result, subject, startNanos, waiting);
+        } finally {
+            effects.returned(outbox);
+            if (!result.isDone()) abandon();
+        }
+    }
+
+    private <T> T await(Future<T> result, String subject, long startNanos, Waiting waiting)
+            throws ExecutionException, InterruptedException, Unwanted {
+        boolean slow = false;
+        while (true) {
+            try {
+                return result.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                if (!waiting.isStillWanted()) throw new Unwanted();
+            }
+            Duration age = Duration.ofNanos(System.nanoTime() - startNanos);
+            if (!slow && age.compareTo(settings.slowCall()) >= 0) {
+                slow = true;
+                effects.calling(outbox, subject, startNanos, true);
+                LOG.warn(
+                        "the handler of the outbox {} of group {} has not returned for {} ms: {}",
+                        outbox,
+                        group,
+                        age.toMillis(),
+                        subject);
+            }
+            stuck.removeIf(ExecutorService::isTerminated);
+            if (age.compareTo(settings.callTimeout()) >= 0 && stuck.size() < STUCK_MAX) {
+                throw new ExecutionException(
+                        new TimeoutException(
+                                "the call was abandoned after "
+                                        + age.toMillis()
+                                        + " ms (ringfence.outbox.call-timeout)"));
+            }
+        }
+    }
+
+    private void start() {
+        OpenConnections own = new OpenConnections();
+        connections = own;
+        thread =
+                Executors.newSingleThreadExecutor(
+                        work ->
+                                daemon(
+                                        "handler",
+                                        () -> {
+                                            own.trackThisThread();
+                                            work.run();
+                                        }));
+    }
+
+    private Thread daemon(String role, Runnable work) {
+        Thread created = new Thread(work, "ringfence-" + group + "-outbox-" + outbox + "-" + role);
+        created.setDaemon(true);
+        return created;
+    }
+
+    private void abandon() throws InterruptedException {
+        ExecutorService abandoned = thread;
+        close();
+        stuck.add(abandoned);
+        daemon("abort", connections::abort).start();
+        if (abandoned.awaitTermination(GRACE_MILLIS, TimeUnit.MILLISECONDS)) {
+            stuck.remove(abandoned);
+        }
+    }
+
+    /** Ends the thread. A later call starts another one. */
+    void close() {
+        if (thread != null) thread.shutdownNow();
+        thread = null;
+    }
+}

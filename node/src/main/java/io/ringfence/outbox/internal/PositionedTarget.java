@@ -1,0 +1,36 @@
+package io.ringfence.outbox.internal;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+
+/**
+ * A handler that stores its position together with the events.
+ *
+ * @param <P> published events
+ */
+public interface PositionedTarget<P> {
+    /**
+     * One transaction.
+     *
+     * @param owner differs between groups of the same name, and after a restore
+     * @param epoch with {@code number}, higher for each later attempt of the same owner
+     * @param resume gets the stored position, and returns the one to continue from, or throws
+     */
+    record Attempt(
+            String group,
+            UUID owner,
+            long epoch,
+            long number,
+            Duration statementTimeout,
+            UnaryOperator<Position> resume) {}
+
+    /**
+     * Writes the events that follow the position. Without events it only checks the position.
+     *
+     * @return the position, which is durable
+     */
+    Position write(Attempt attempt, List<P> events) throws SQLException;
+}
