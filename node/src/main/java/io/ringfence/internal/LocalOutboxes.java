@@ -151,8 +151,9 @@ final class LocalOutboxes<C, R> {
      */
     private static CompletionStage<Outcome<EntryId>> resumed(
             GroupHandle<?, ?> group, String outbox, Outcome<EntryId> sent, long end) {
-        if (!(sent instanceof Outcome.Done<EntryId>))
+        if (!(sent instanceof Outcome.Done<EntryId>)) {
             return CompletableFuture.completedFuture(sent);
+        }
         if (until(end).isNegative()) {
             return CompletableFuture.completedFuture(new Outcome.Unknown<>(NOT_RESUMED));
         }
