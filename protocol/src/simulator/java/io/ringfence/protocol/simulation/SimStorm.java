@@ -23,7 +23,6 @@ final class SimStorm implements SimFeature {
         LOST_DISK(50),
         OLD_DISK(40),
         CORRUPT_SNAPSHOT(50),
-        STUCK_CHUNK(50),
         PARTITION(70),
         /** The others believe that a process has exited. */
         SLANDER(50),
@@ -94,9 +93,6 @@ final class SimStorm implements SimFeature {
             strike(faults.get(chance.nextInt(faults.size())), target());
         }
         if (chance.nextInt(1_000) < mendPerMille) mend(any());
-        if (faults.contains(Fault.STUCK_CHUNK) && chance.nextInt(20) == 0) {
-            nodes.forEach(n -> strike(Fault.STUCK_CHUNK, n));
-        }
     }
 
     @Override
@@ -134,9 +130,6 @@ final class SimStorm implements SimFeature {
             case LOST_DISK -> wipe(n);
             case OLD_DISK -> restoreOldDisk();
             case CORRUPT_SNAPSHOT -> corruptSnapshot(n);
-            case STUCK_CHUNK -> {
-                if (n.store.jobs.peek() instanceof SimStore.Put) run.fail(n);
-            }
             case PARTITION -> partition(n, chance.nextBoolean());
             case SLANDER -> reportLost(n);
             case RIVAL -> startRival(any());

@@ -28,6 +28,7 @@ final class Simulation extends SimTurns {
                     SimClocks::new,
                     SimDates::new,
                     SimStorm::new,
+                    SimStoreFailures::new,
                     SimLateCopies::new,
                     SimMembers::new,
                     SimDisaster::new,
