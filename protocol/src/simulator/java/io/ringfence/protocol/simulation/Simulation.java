@@ -42,6 +42,7 @@ final class Simulation extends SimTurns {
 
     private final SimChance draws;
     private final SimDisks disks;
+    private final SimCore core;
     private final int faultySteps;
     private final SortedMap<String, Long> counts = new TreeMap<>();
     private final List<SimFeature> features;
@@ -56,6 +57,7 @@ final class Simulation extends SimTurns {
         super(rules, voters(draws), SimSettings.drawn(draws), draws.of("scheduling"));
         this.draws = draws;
         this.disks = new SimDisks(world(), nodes());
+        this.core = new SimCore(this);
         this.faultySteps = draws.of("length").nextInt(FAULTY_STEPS_MIN, FAULTY_STEPS_MAX);
         this.features = FEATURES.stream().map(feature -> feature.apply(this)).toList();
     }
@@ -100,7 +102,6 @@ final class Simulation extends SimTurns {
         time().pass(1);
         nodes().forEach(this::start);
         for (int i = 0; i < faultySteps; i++) faultyStep();
-        SimCore core = new SimCore(this);
         while (core.awaitsItsMoment()) faultyStep();
         faulty = false;
         core.check();
