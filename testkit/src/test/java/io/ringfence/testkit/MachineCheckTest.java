@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.ringfence.protocol.simulation.SimulatedGroup;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
@@ -68,21 +71,38 @@ class MachineCheckTest {
                 .contains(setting);
     }
 
-    /** With this seed, entries that were applied are discarded, and replaced by others. */
     @Test
     void aFailureNamesTheEntryAndHowToReproduceIt() {
-        System.setProperty(MachineCheck.SEED, "550");
+        long seed = 5;
+        while (!replacesAppliedCommands(seed)) seed += 5;
+        System.setProperty(MachineCheck.SEED, Long.toString(seed));
         try {
             assertThat(failure(WrongMachines.RemembersByIndex::new, 10))
                     .startsWith(
-                            "does not hold: " + Property.REPLICAS_AGREE + "\n  seed 550, entry ")
+                            "does not hold: "
+                                    + Property.REPLICAS_AGREE
+                                    + "\n  seed "
+                                    + seed
+                                    + ", entry ")
                     .containsPattern("entry \\d+/\\d+, command \\d+\n  the reply differs\n")
                     .containsPattern("first: Total\\[player=\\w+, points=\\d+]")
                     .containsPattern("by r\\d: Total\\[player=\\w+, points=\\d+]")
-                    .endsWith("replay: mvn test -Dtest=MachineCheckTest -Dringfence.seed=550");
+                    .endsWith("replay: mvn test -Dtest=MachineCheckTest -Dringfence.seed=" + seed);
         } finally {
             System.clearProperty(MachineCheck.SEED);
         }
+    }
+
+    /** Whether a disaster recovery makes a replica apply two commands at one index. */
+    private static boolean replacesAppliedCommands(long seed) {
+        assertThat(seed).as("the seeds that were tried").isLessThan(1_000);
+        Map<String, Long> commands = new HashMap<>();
+        for (SimulatedGroup.Step step : SimulatedGroup.run(seed)) {
+            if (!(step instanceof SimulatedGroup.Apply a) || a.command() == 0) continue;
+            Long before = commands.put(a.replica() + "/" + a.at().index(), a.command());
+            if (before != null && before != a.command()) return true;
+        }
+        return false;
     }
 
     /**

@@ -62,6 +62,12 @@ final class WrongStocks {
             if (order instanceof Deliver d) state.left().merge(d.sku(), 1, Integer::sum);
             return super.decide(state, context, order);
         }
+
+        /** The inherited method would call the faulty {@code decide}. */
+        @Override
+        public Receipt query(State state, Context context, Order query) {
+            return new Stock().query(state, context, query);
+        }
     }
 
     static final class ChangesItsState extends Stock {

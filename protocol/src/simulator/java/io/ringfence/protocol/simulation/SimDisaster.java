@@ -1,12 +1,14 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.ReplicaId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /** Disaster recovery: all disks but one are lost, and the operator recovers the group from it. */
 final class SimDisaster implements SimFeature {
     private static final int FOUNDING_MILLIS_MAX = 2_000;
+    private static final int WRITES_MISSED = 5;
 
     private final Simulation run;
     private final SplittableRandom chance;
@@ -28,7 +30,19 @@ final class SimDisaster implements SimFeature {
     public void onFaultyStep() {
         int third = run.faultySteps() / 3;
         steps++;
-        if (active && (steps == third || (steps == 2 * third && chance.nextBoolean()))) strike();
+        if (active && (steps == third || (steps == 2 * third && chance.nextBoolean()))) {
+            if (chance.nextBoolean()) leaveBehind(nodes.get(chance.nextInt(nodes.size())));
+            strike();
+        }
+    }
+
+    /** The others go on for a while without this node, whose disk may be the one that survives. */
+    private void leaveBehind(SimNode n) {
+        run.crash(n);
+        for (int i = 0; i < WRITES_MISSED; i++) {
+            run.leader().filter(run::runs).ifPresent(run::propose);
+            run.pass(run.times().turn());
+        }
     }
 
     private void strike() {
@@ -37,7 +51,9 @@ final class SimDisaster implements SimFeature {
         List<SimNode> sound = run.disks().sound();
         sound.removeIf(n -> !founders.contains(n.id));
         if (sound.isEmpty()) return;
-        SimNode chosen = sound.get(chance.nextInt(sound.size()));
+        // The disk that lags most makes the group lose the most.
+        sound.sort(Comparator.comparing(n -> n.state.log().lastId()));
+        SimNode chosen = sound.get(chance.nextBoolean() ? 0 : chance.nextInt(sound.size()));
         // All processes stop, and no message of the old group stays in flight.
         nodes.forEach(run::crash);
         loseAll();

@@ -20,6 +20,11 @@ final class SimReplicaFaults implements SimFeature {
         List<SimNode> voters = run.voters();
         // Only a majority of the others can tell which state is right.
         if (!active || voters.size() < 3) return;
+        // Until a copy is confirmed, it cannot outvote its source.
+        run.require(
+                "a copy is confirmed once all voters agree",
+                run.catchUpMillis(),
+                () -> voters.stream().noneMatch(SimReplicaFaults::isCopy));
         SimNode victim = voters.get(chance.nextInt(voters.size()));
         if (chance.nextBoolean()) {
             run.recorded("alter", victim);
@@ -33,5 +38,9 @@ final class SimReplicaFaults implements SimFeature {
                 "divergence is found and rebuilt",
                 run.catchUpMillis(),
                 () -> !victim.altered && run.isHealthy());
+    }
+
+    private static boolean isCopy(SimNode n) {
+        return n.state.snapshot().filter(s -> s.copyOf().isPresent()).isPresent();
     }
 }

@@ -65,6 +65,9 @@ public final class SimulatedGroup {
                         .with("long pauses", false)
                         .with("wrong clocks", false)
                         .with("steps of all clocks", false)
+                        // These only prolong a run.
+                        .with("idle", false)
+                        .with("lost source", false)
                         .with("failovers", false);
         Simulation simulation = new Simulation(SafetyRules.ALL, draws);
         simulation.world().ledger().observeMachines(steps::add);
