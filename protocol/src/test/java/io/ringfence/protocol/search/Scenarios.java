@@ -31,7 +31,7 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import java.util.function.Predicate;
 
-/** The bounds of the search. {@code docs/internals/election.md} lists them. */
+/** The bounds of the search. {@code docs/internals/election.md} lists the main ones. */
 final class Scenarios {
     private static final MemberChange ONLY_R1 = MemberChange.remove("r2", "r3");
     private static final MemberChange ONLY_R3 = MemberChange.remove("r1", "r2");
@@ -138,7 +138,7 @@ final class Scenarios {
                 .upToTerm(4);
     }
 
-    /** r1 leads in term 3, and its no-op entry has the index of r2's last entry, of term 1. */
+    /** r1 leads in term 2, and its no-op entry has the index of r2's last entry, of term 1. */
     static Scenario longerFollower() {
         return new Scenario("a follower with a longer log")
                 .oneEntryPerAppend()
@@ -416,7 +416,7 @@ final class Scenarios {
 
     /** A snapshot after so many entries or bytes. The log keeps {@code tail} entries before it. */
     private static SnapshotSettings every(int entries, int bytes, int tail) {
-        return new SnapshotSettings(entries, bytes, 0, tail, 1_000 * tail, 1_000 * tail, 1, 1_000);
+        return new SnapshotSettings(entries, bytes, 0, tail, 1_000 * tail, 1_000L * tail, 1, 1_000);
     }
 
     static Scenario snapshots() {
