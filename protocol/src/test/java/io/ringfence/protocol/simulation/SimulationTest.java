@@ -173,7 +173,11 @@ class SimulationTest {
     void aFailureWithSnapshotsIsWrittenAsAScript() throws IOException {
         String exact = "a snapshot is the state at exactly its entry";
         checkWritten(Mutant.SNAPSHOT_TOO_LOW, exact, "snapshots");
-        checkWritten(Mutant.CONDEMNED_BY_ONE, "only the damaged is quarantined", "altered state");
+        checkWritten(
+                Mutant.CONDEMNED_BY_ONE,
+                "only the damaged is quarantined",
+                "snapshots",
+                "altered state");
     }
 
     @Test
@@ -181,21 +185,23 @@ class SimulationTest {
         checkWritten(Mutant.ORIGIN_IGNORED, "a leader has every committed entry", "disasters");
     }
 
-    /** Searches the runs that have the feature. A seed may violate another property first. */
-    private static void checkWritten(Mutant mutant, String property, String feature)
+    /** Searches the runs that have the features. A seed may violate another property first. */
+    private static void checkWritten(Mutant mutant, String property, String... features)
             throws IOException {
         long seed = 1;
-        while (!violates(with(feature, mutant, seed), property)) {
+        while (!violates(with(features, mutant, seed), property)) {
             assertThat(++seed).as("the seeds that find %s", mutant).isLessThan(MANY);
         }
-        Path script = write(with(feature, mutant, seed), "mutant " + mutant + " ", seed);
+        Path script = write(with(features, mutant, seed), "mutant " + mutant + " ", seed);
         String text = Files.readString(script);
         assertThat(text).contains("VIOLATION " + property);
         assertThat(Script.run(text)).isEqualTo(text);
     }
 
-    private static Simulation with(String feature, Mutant mutant, long seed) {
-        return new Simulation(mutant.rules(), new SimChance(seed).with(feature, true));
+    private static Simulation with(String[] features, Mutant mutant, long seed) {
+        SimChance draws = new SimChance(seed);
+        for (String feature : features) draws.with(feature, true);
+        return new Simulation(mutant.rules(), draws);
     }
 
     private static boolean violates(Simulation simulation, String property) {
