@@ -49,11 +49,15 @@ final class LeaderStall {
 
     /**
      * In check-quorum intervals. A serving leader has time to replace one source of a snapshot. A
-     * leader that does not serve yet has time to try every source.
+     * leader that does not serve yet has time to try every source, if a replica needs one.
      */
     private static int intervalsMax(LeaderStep step) {
         boolean serves = step.state().phase() == LeaderPhase.SERVING;
-        int sources = serves ? 1 : Math.max(1, step.members().quorum().all().size() - 1);
+        boolean fetches =
+                step.replication().progress().values().stream()
+                        .anyMatch(p -> p.catchUp().isPresent());
+        int sources =
+                serves || !fetches ? 1 : Math.max(1, step.members().quorum().all().size() - 1);
         return sources * LeaderSnapshots.WAIT_INTERVALS + 1;
     }
 

@@ -181,8 +181,10 @@ final class Simulation extends SimTurns {
 
     /** The time that a connected majority may take to serve, since stale leaders linger. */
     long servingMillis() {
-        // A snapshot is offered after two more intervals, if a voter never reports on it.
-        int intervals = settings().takesSnapshots() ? 3 : 1;
+        // A snapshot is offered after two more intervals, if a voter never reports on it. A leader
+        // whose majority includes a full disk hands over after as long.
+        boolean slow = settings().takesSnapshots() || nodes().stream().anyMatch(n -> n.full);
+        int intervals = slow ? 3 : 1;
         return intervals * settings().leader().checkQuorumMillis() + 8_000;
     }
 
