@@ -40,6 +40,7 @@ class MutantTest {
                     Mutant.VOTE_REPEATED_LATE,
                     Mutant.FOUND_ACROSS_A_WIPE,
                     Mutant.MATCH_END_OF_LOG,
+                    Mutant.LOG_OF_ANYBODY,
                     Mutant.CURED_UNCOMMITTED,
                     Mutant.PATIENTS_COUNT,
                     Mutant.PATIENTS_ACKNOWLEDGE,
