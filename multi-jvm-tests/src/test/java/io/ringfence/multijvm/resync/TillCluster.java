@@ -135,7 +135,11 @@ final class TillCluster implements AutoCloseable {
     void newEpoch() {
         Await.done(
                 "a new epoch",
-                () -> cluster.node("r1").client().within(WITHIN).lead("new-epoch", ""));
+                () ->
+                        cluster.node("r1")
+                                .client()
+                                .within(TestCluster.FAILOVER)
+                                .lead("new-epoch", ""));
     }
 
     boolean hasLogged(String replica, String text) {

@@ -54,6 +54,7 @@ final class Ledger {
     private final List<EntryId> committed = new ArrayList<>();
     private final HistoryModel model = new HistoryModel();
     private final SnapshotLedger snapshots;
+    private final DivergenceLedger divergence = new DivergenceLedger(model);
     private final TransferLedger transfers = new TransferLedger();
     private final SimTimestamps timestamps = new SimTimestamps(model);
 
@@ -232,6 +233,7 @@ final class Ledger {
     private void onReplication(LeaderState before, LeaderState after) {
         Replication r = after.replication().orElseThrow();
         transfers.onLeader(before, after);
+        divergence.onLeader(before, after);
         boolean began = !before.phase().replicates();
         if (began && !committed.isEmpty()) {
             EntryId last = committed.get(committed.size() - 1);
@@ -415,6 +417,10 @@ final class Ledger {
 
     SimSessions sessions() {
         return model.sessions();
+    }
+
+    DivergenceLedger divergence() {
+        return divergence;
     }
 
     SnapshotLedger snapshots() {

@@ -444,6 +444,7 @@ final class SimCluster {
         if (isStale(n, n.volatileState.nowMillis())) {
             n.volatileState = rules(n).at(n.volatileState, n.nowMillis);
         }
+        if (n.altered) ledger.divergence().onAltered(n);
         ReplicaState before = n.state;
         Decision decision = rules(n).on(before, n.volatileState, m);
         if (trace != null) traceLine("> " + n + " receives " + SimShell.line(m));
@@ -495,6 +496,7 @@ final class SimCluster {
         if (trace != null) traceLine("  write " + ReplicaLines.event(event));
         ledger.onEvent(before, event, n.state);
         quorumCheck.onEvent(n, before, event);
+        ledger.divergence().onEvent(n, before, event);
         ledger.snapshots().onEvent(n, before.snapshots(), event);
     }
 
@@ -536,6 +538,7 @@ final class SimCluster {
         while (n.applied < commit.value() && !n.lost) {
             Entry entry = log.entry(Index.of(n.applied + 1));
             n.digest = Ledger.digest(n.digest, entry);
+            if (n.faultyApply && SimFaults.miscount(n, entry)) ledger.divergence().onAltered(n);
             n.chain = Ledger.chain(n.chain, entry);
             ledger.onApplied(n, n.applied, entry, n.digest);
             n.chains.put(++n.applied, n.chain);

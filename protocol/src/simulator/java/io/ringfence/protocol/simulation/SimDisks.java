@@ -34,7 +34,8 @@ final class SimDisks {
         List<SimNode> sound = new ArrayList<>();
         for (SimNode n : nodes) {
             ReplicaState s = n.state;
-            if (isVoter(n) && !s.log().isEmpty()) sound.add(n);
+            boolean right = !world.ledger().divergence().isTainted(n);
+            if (isVoter(n) && right && !s.log().isEmpty()) sound.add(n);
         }
         return sound;
     }

@@ -2,6 +2,7 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
@@ -54,6 +55,15 @@ final class SimFaults {
         n.altered = true;
         n.damaged = true;
         n.digest++;
+    }
+
+    /** A faulty {@code apply}, which errs at every third entry, and differently on each node. */
+    static boolean miscount(SimNode n, Entry entry) {
+        if (entry.index().value() % 3 != 0) return false;
+        n.altered = true;
+        n.damaged = true;
+        n.digest += n.id.name().hashCode();
+        return true;
     }
 
     /** Like {@link #alter}, as if an entry that is not in the log had been applied. */

@@ -15,6 +15,11 @@ interface SimFeature {
     /** Called at each step of the faulty phase. May let time pass. */
     default void onFaultyStep() {}
 
+    /** Called when the faulty phase ends. Returns false if only an operator could go on. */
+    default boolean afterFaults() {
+        return true;
+    }
+
     /** Ends the feature's faults on those nodes: first on the core, and later on all. */
     default void heal(List<SimNode> nodes) {}
 

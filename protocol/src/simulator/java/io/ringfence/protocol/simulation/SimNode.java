@@ -83,6 +83,9 @@ final class SimNode {
     /** The state was altered on purpose, and has not been reset since. */
     boolean altered;
 
+    /** The process runs a release whose {@code apply} miscounts some entries. */
+    boolean faultyApply;
+
     /** The snapshot on disk was corrupted, and there is no newer one yet. */
     boolean corrupt;
 
@@ -157,6 +160,11 @@ final class SimNode {
                 + LeaderLines.leader(leader)
                 + "; "
                 + Describe.serving(leader.serving());
+    }
+
+    /** Whether the replica has differed twice since it started. */
+    boolean staysOut() {
+        return up && volatileState.verdicts() > 1;
     }
 
     boolean serves() {

@@ -20,6 +20,7 @@ final class SimResult {
                 "snapshots installed",
                 "replicas quarantined",
                 "snapshots refused");
+        count(run, ledger.divergence().counts(), "wrong states copied", "replicas that stayed out");
         count(
                 run,
                 ledger.sessions().counts(),

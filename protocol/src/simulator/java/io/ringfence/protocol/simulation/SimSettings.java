@@ -135,7 +135,8 @@ record SimSettings(
     /** With random snapshot intervals. */
     SimSettings withSnapshots(SplittableRandom chance) {
         int every = 4 + chance.nextInt(5);
-        int tail = chance.nextInt(4);
+        // With a long tail, a rebuild could replay the whole log.
+        int tail = chance.nextInt(8) == 0 ? 60 : chance.nextInt(4);
         int heldBytes = chance.nextInt(3) == 0 ? 500 : 1_000_000;
         int everyBytes = (chance.nextInt(2) == 1 || tuned ? 1 : 0) * (150 + chance.nextInt(500));
         // A tail of few bytes is too short for the older snapshot, so only the newest is usable.

@@ -64,6 +64,7 @@ final class SimShell {
             // The state is immutable, so entries applied meanwhile do not affect it.
             long bytes = sized ? 100L << (a.at().index().value() / 16 % 5) : SimStore.BYTES;
             Snapshot taken = SimStore.describe(a.at(), n.digest, n.chain, bytes);
+            ledger.divergence().onTaken(n, taken);
             n.store.jobs.add(new SimStore.Write(taken, SimStore.content(n.digest, n.chain), 0));
         } else if (action instanceof Action.Restore a) {
             restore(n, a.snapshot());

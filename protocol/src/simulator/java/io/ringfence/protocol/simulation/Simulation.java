@@ -32,6 +32,7 @@ final class Simulation extends SimTurns {
                     SimLateCopies::new,
                     SimMembers::new,
                     SimDisaster::new,
+                    SimDivergence::new,
                     SimReplicaFaults::new,
                     SimFailover::new,
                     // The last one, because the group may not survive it.
@@ -104,10 +105,12 @@ final class Simulation extends SimTurns {
         for (int i = 0; i < faultySteps; i++) faultyStep();
         while (core.awaitsItsMoment()) faultyStep();
         faulty = false;
-        core.check();
-        heal(nodes());
-        converge("progress after the heal");
-        features.forEach(SimFeature::afterHealing);
+        if (features.stream().allMatch(SimFeature::afterFaults)) {
+            core.check();
+            heal(nodes());
+            converge("progress after the heal");
+            features.forEach(SimFeature::afterHealing);
+        }
         nodes().forEach(this::crash);
         world().ledger().onEnd();
         SimResult.count(this);

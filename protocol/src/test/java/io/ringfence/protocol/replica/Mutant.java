@@ -401,6 +401,16 @@ public enum Mutant {
     STALL_IGNORED(RebuildMutants.STALL_IGNORED),
     /** A leader compacts its log behind a snapshot that its local replica lacks. */
     COMPACTED_PAST_OWN_SNAPSHOT(RebuildMutants.COMPACTED_PAST_OWN_SNAPSHOT),
+    /** A snapshot that only its owner reported is offered while other voters respond. */
+    LONE_SNAPSHOT_OFFERED(RebuildMutants.LONE_SNAPSHOT_OFFERED),
+    /** An unconfirmed copy of a state counts as a second witness. */
+    COPY_IS_A_WITNESS(RebuildMutants.COPY_IS_A_WITNESS),
+    /** A replica that differed replays the log, and so computes the same state again. */
+    REBUILT_FROM_THE_LOG(RebuildMutants.REBUILT_FROM_THE_LOG),
+    /** A rebuilt replica is readmitted before its state is compared. */
+    READMITTED_UNCOMPARED(RebuildMutants.READMITTED_UNCOMPARED),
+    /** A replica that keeps differing is rebuilt again and again. */
+    REBUILT_FOR_EVER(RebuildMutants.REBUILT_FOR_EVER),
     /** A replica is resynchronized from an unconfirmed state. */
     RESYNCHRONISED_FROM_ANYBODY(
             new SafetyRules() {

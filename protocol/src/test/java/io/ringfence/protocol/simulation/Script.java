@@ -128,6 +128,8 @@ final class Script {
             case "free" -> nodes(w[1]).forEach(n -> n.full = false);
             case "arm" -> node(w[1]).crash = crash(w[2]);
             case "alter" -> world.faults().alter(node(w[1]));
+            case "miscount" -> node(w[1]).faultyApply = true;
+            case "correct" -> node(w[1]).faultyApply = false;
             case "misapply" -> world.faults().misapply(node(w[1]));
             case "flip" ->
                     world.faults()
