@@ -75,6 +75,11 @@ public record ReplicaView(
         return role.equals("leader") || role.equals("follower");
     }
 
+    /** A rebuilt replica has the whole log a moment before it is readmitted. */
+    boolean isRecovering() {
+        return role.equals("amnesiac") || role.equals("quarantined");
+    }
+
     /** Whether a leader actor runs on its node, elected or not. */
     public boolean isPlaced() {
         return !phase.isEmpty();

@@ -311,7 +311,7 @@ public final class TestCluster implements AutoCloseable {
     private Optional<ReplicaView> levelLeader() {
         List<ReplicaView> all = views();
         return leader().filter(l -> all.size() == nodes.size())
-                .filter(l -> all.stream().allMatch(v -> v.isInSyncWith(l)))
+                .filter(l -> all.stream().allMatch(v -> v.isInSyncWith(l) && !v.isRecovering()))
                 .filter(l -> all.stream().allMatch(v -> v.servingEpoch() == l.servingEpoch()));
     }
 

@@ -336,6 +336,7 @@ final class LeaderReplication {
         }
         Optional<String> stalled = LeaderStall.reason(step, rules);
         if (stalled.isPresent()) {
+            step.act(new LeaderAction.Report(stalled.get()));
             LocalReplicaFailure.stepDownStalled(step, stalled.get());
             return;
         }

@@ -64,6 +64,7 @@ final class SimDivergence implements SimFeature {
         if (chance.nextInt(3) == 0 && run.disks().mayLoseAll(List.of(n))) {
             run.crash(n);
             run.erase(n);
+            if (run.settings().joiners() > 0) run.join(n);
             run.start(n);
             return;
         }

@@ -34,6 +34,7 @@ final class Simulation extends SimTurns {
                     SimDisaster::new,
                     SimDivergence::new,
                     SimReplicaFaults::new,
+                    SimStall::new,
                     SimFailover::new,
                     // The last one, because the group may not survive it.
                     SimBlackout::new);

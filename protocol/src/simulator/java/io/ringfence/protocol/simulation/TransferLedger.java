@@ -58,7 +58,9 @@ final class TransferLedger {
         }
         boolean waits = r.commitIndex().isBefore(r.log().lastId().index());
         if (!waits || r.commitIndex().isAfter(was.commitIndex())) waitingSinceMillis.remove(local);
-        if (waits && after.phase() == LeaderPhase.SERVING) checkNotStalled(after);
+        // Only a tick brings new random bits, and only a tick lets the leader step down.
+        boolean ticked = after.clock().chance() != before.clock().chance();
+        if (waits && ticked && after.phase() == LeaderPhase.SERVING) checkNotStalled(after);
     }
 
     private void checkNotStalled(LeaderState s) {

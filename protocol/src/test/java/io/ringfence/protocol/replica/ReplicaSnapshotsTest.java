@@ -274,6 +274,41 @@ class ReplicaSnapshotsTest {
                 .isEqualTo(new Report(List.of(), Optional.empty(), false, Optional.empty(), true));
     }
 
+    @Test
+    void aSnapshotOfACopiedStateIsACopyUntilALeaderConfirmsIt() {
+        Snapshot copy = snapshot("1/4").withCopyOf(Optional.of(Replicas.R1));
+        ReplicaState disk =
+                takingAndFollowing(1, SIX, 3).state().apply(new Event.SnapshotInstalled(copy));
+        ReplicaScene r2 = ReplicaScene.taking(disk).on(ReplicaScene.open(1, L1, 1));
+        r2.on(append(1, L1, "1/6", "", 6));
+        Snapshot next = r2.on(written(r2, 5)).state().snapshot().orElseThrow();
+        assertThat(next.copyOf()).contains(Replicas.R1);
+
+        r2.on(new Message.InstallSnapshot(Term.of(1), L1, new StreamId(1), next, R2, true));
+        assertThat(reported(r2).snapshot().orElseThrow().copyOf()).isEmpty();
+        assertThat(r2.on(written(r2, 6)).state().snapshot().orElseThrow().copyOf()).isEmpty();
+    }
+
+    private static Local.SnapshotWritten written(ReplicaScene r2, long index) {
+        Snapshot s = snapshot("1/" + index);
+        return new Local.SnapshotWritten(
+                new Snapshot(
+                        r2.state().log().position(s.index()),
+                        s.chain(),
+                        s.state(),
+                        s.content(),
+                        s.chunks(),
+                        s.bytes()));
+    }
+
+    @Test
+    void aVerdictAboutAnotherIncarnationIsIgnored() {
+        ReplicaScene r2 = takingAndFollowing(1, SIX, 6);
+        Optional<Incarnation> other = Optional.of(r2.state().standing().incarnation().next());
+        r2.on(new Message.Quarantine(Term.of(1), L1, new StreamId(1), "it differs", other));
+        assertThat(r2.events()).isEmpty();
+    }
+
     private static Report reported(ReplicaScene scene) {
         return scene.response(Response.Appended.class).report();
     }

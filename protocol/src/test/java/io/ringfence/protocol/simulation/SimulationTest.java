@@ -72,6 +72,9 @@ class SimulationTest {
                     Map.entry("replicas quarantined", 10),
                     Map.entry("sources of snapshots lost", 5),
                     Map.entry("snapshots refused", 2),
+                    Map.entry("wrong states repaired", 2),
+                    Map.entry("replicas that stayed out", 2),
+                    Map.entry("wrong states copied", 1),
                     Map.entry("dead voters replaced", 1),
                     Map.entry("recoveries interrupted", 1),
                     Map.entry("blackouts with a quorum", 1),
@@ -175,7 +178,7 @@ class SimulationTest {
         checkWritten(Mutant.SNAPSHOT_TOO_LOW, exact, "snapshots");
         checkWritten(
                 Mutant.CONDEMNED_BY_ONE,
-                "only the damaged is quarantined",
+                "a minority's wrong state never quarantines the right one",
                 "snapshots",
                 "altered state");
     }
