@@ -37,7 +37,12 @@ final class SimReplicaFaults implements SimFeature {
         run.require(
                 "divergence is found and rebuilt",
                 run.catchUpMillis(),
-                () -> !victim.altered && run.isHealthy());
+                () -> victim.staysOut() || (!victim.altered && run.isHealthy()));
+        if (!victim.staysOut()) return;
+        // The process had differed before.
+        run.crash(victim);
+        run.start(victim);
+        run.converge("a replica that stayed out is rebuilt after a restart");
     }
 
     private static boolean isCopy(SimNode n) {
