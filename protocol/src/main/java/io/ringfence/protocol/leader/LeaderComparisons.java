@@ -29,7 +29,8 @@ final class LeaderComparisons {
     void onReport(LeaderStep step, ReplicaId replica, Report report) {
         Progress p = step.replication().progress().get(replica);
         boolean compares = report.comparable() && step.members().voter(replica).isPresent();
-        if (compares == (p.comparison() == Comparison.NONE)) {
+        boolean started = p.comparison() != Comparison.NONE;
+        if (compares != started) {
             p = p.with(compares ? Comparison.PENDING : Comparison.NONE);
             step.become(step.replication().with(p));
         }

@@ -12,14 +12,12 @@ import java.util.TreeSet;
  * A replica that needs entries which its leader's log no longer has, and so has to receive a
  * snapshot.
  *
- * @param sinceMillis when the replica was found to need a snapshot
  * @param triedAtMillis when the leader last found no snapshot to offer
  * @param offer the current offer; empty while there is nothing to offer
  * @param failedSources the replicas that failed as a source
  * @param partial the snapshot that is partly transferred; another source of it is preferred
  */
 public record SnapshotCatchUp(
-        long sinceMillis,
         long triedAtMillis,
         Optional<Offer> offer,
         SortedSet<ReplicaId> failedSources,
@@ -40,7 +38,7 @@ public record SnapshotCatchUp(
             long sentAtMillis) {}
 
     static SnapshotCatchUp since(long now) {
-        return new SnapshotCatchUp(now, now, Optional.empty(), new TreeSet<>(), Optional.empty());
+        return new SnapshotCatchUp(now, Optional.empty(), new TreeSet<>(), Optional.empty());
     }
 
     SnapshotCatchUp offered(Snapshot snapshot, ReplicaId source, long now) {
@@ -76,13 +74,11 @@ public record SnapshotCatchUp(
 
     /** Withdraws the offer, and allows all sources again at the next attempt. */
     SnapshotCatchUp reset(long now) {
-        return new SnapshotCatchUp(
-                sinceMillis, now, Optional.empty(), new TreeSet<>(), Optional.empty());
+        return new SnapshotCatchUp(now, Optional.empty(), new TreeSet<>(), Optional.empty());
     }
 
     private SnapshotCatchUp with(Optional<Offer> now, SortedSet<ReplicaId> sources) {
         Optional<SnapshotId> last = now.or(() -> offer).map(o -> o.snapshot().id());
-        return new SnapshotCatchUp(
-                sinceMillis, triedAtMillis, now, sources, last.or(() -> partial));
+        return new SnapshotCatchUp(triedAtMillis, now, sources, last.or(() -> partial));
     }
 }

@@ -132,8 +132,9 @@ final class DivergenceLedger {
         members.voters()
                 .forEach(
                         (voter, incarnation) -> {
-                            if (wrong.contains(new Life(voter, incarnation)))
+                            if (wrong.contains(new Life(voter, incarnation))) {
                                 wrongVoters.add(voter);
+                            }
                         });
         outnumbered |= wrongVoters.containsAll(members.voters().keySet());
         if (outnumbered) return;

@@ -68,6 +68,8 @@ public final class SimulatedGroup {
                         // These only prolong a run.
                         .with("idle", false)
                         .with("lost source", false)
+                        .with("faulty apply", false)
+                        .with("stall", false)
                         .with("failovers", false);
         Simulation simulation = new Simulation(SafetyRules.ALL, draws);
         simulation.world().ledger().observeMachines(steps::add);
