@@ -3,6 +3,7 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
@@ -15,6 +16,8 @@ import io.ringfence.outbox.Published;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.ReplicaId;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -76,6 +79,14 @@ class RestoredOutboxTest {
             Stream<String> url =
                     Stream.of("--url", "http://127.0.0.1:" + http.port(), "--timeout", "30s");
             return command(Stream.concat(Stream.of(words), url).toArray(String[]::new));
+        }
+
+        String health() throws IOException {
+            URI cluster = URI.create("http://127.0.0.1:" + http.port() + "/v1/cluster");
+            return new ObjectMapper()
+                    .readTree(cluster.toURL().openStream())
+                    .at("/health/summary")
+                    .asText();
         }
 
         void awaitListed(String pattern) {
@@ -163,7 +174,7 @@ class RestoredOutboxTest {
 
                 copy.awaitListed(
                         "before this group was restored.*contains 1 of the waiting events");
-                assertThat(copy.run("status")).contains("Degraded", "Outboxes are blocked: mails");
+                assertThat(copy.health()).contains("Degraded", "Outboxes are blocked: mails");
                 live.write("mail after the backup");
                 live.awaitDelivered();
             }
@@ -188,7 +199,7 @@ class RestoredOutboxTest {
 
             recovered.write("mail after the recovery");
             recovered.awaitDelivered();
-            assertThat(recovered.run("status")).contains("Healthy");
+            assertThat(recovered.health()).contains("Healthy");
         }
     }
 
