@@ -5,6 +5,7 @@ import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.ringfence.fence.TermFenceTable;
 import io.ringfence.fence.TokenFenceTable;
 import io.ringfence.fence.internal.FenceTable;
@@ -66,6 +67,7 @@ class StalledSqlTest {
     @RegisterExtension final DeliveryLog log = new DeliveryLog();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Registration> registered = new ArrayList<>();
+    private final HikariDataSource pool = new HikariDataSource();
     private StallingProxy proxy;
     private DataSource proxied;
 
@@ -86,6 +88,7 @@ class StalledSqlTest {
     void closeProxy() throws IOException {
         registered.forEach(Registration::close);
         proxy.close();
+        pool.close();
         threads.shutdownNow();
     }
 
@@ -119,13 +122,15 @@ class StalledSqlTest {
 
     @Test
     void aSuccessorGetsPastALeaderThatIsPausedInsideExecuteBatch() {
+        pool.setDataSource(proxied);
+        pool.setMaximumPoolSize(1);
         node.write(new Alarms.Publish("paused", EVENTS));
         CompletableFuture<Void> first = new CompletableFuture<>();
         registered.add(
                 node.deliver(
                         Outbox.jdbcBatches(
                                 "paused",
-                                proxied,
+                                pool,
                                 (sql, batch) -> {
                                     if (first.complete(null)) {
                                         sql.setNetworkTimeout(Runnable::run, 0);
