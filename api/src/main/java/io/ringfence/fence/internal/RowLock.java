@@ -128,7 +128,7 @@ public record RowLock(FenceTable table, String row, String contenders, long majo
 
     /** The first of four consecutive keys. Tables of the same name in two schemas differ. */
     private String key() {
-        long hash = UUID.nameUUIDFromBytes(contenders.getBytes(UTF_8)).hashCode() >>> 3;
+        int hash = UUID.nameUUIDFromBytes(contenders.getBytes(UTF_8)).hashCode() >>> 3;
         return "((" + hash + " + '" + table.table() + "'::regclass::oid::bigint) % 536870912 * 4)";
     }
 
