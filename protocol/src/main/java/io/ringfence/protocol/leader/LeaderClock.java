@@ -162,9 +162,9 @@ final class LeaderClock {
         String effect =
                 recorded
                         ? "leases and sessions do not count the step"
-                        : "leases and sessions count the step until all members support data format"
-                                + " "
-                                + SteadyTime.FORMAT;
+                        : "leases and sessions count the step until data format "
+                                + SteadyTime.FORMAT
+                                + " is active";
         step.act(
                 new LeaderAction.Report(
                         "the replicated clock was stepped forwards by "
