@@ -30,6 +30,8 @@ final class SimStorm implements SimFeature {
         RIVAL(70),
         /** The leader is cut off and reported lost, and a rival starts. */
         USURPER(50),
+        /** The leader is cut off, and all other nodes restart. */
+        RESTART_OF_THE_OTHERS(30),
         LEADER_RESTART(40),
         TRANSFER(40);
 
@@ -138,6 +140,10 @@ final class SimStorm implements SimFeature {
                 reportLost(n);
                 startRival(any());
             }
+            case RESTART_OF_THE_OTHERS -> {
+                partition(n, true);
+                for (SimNode other : nodes) if (other != n && other.up) restart(other);
+            }
             case LEADER_RESTART -> ifRunning(n, () -> run.process(n).restartLeader());
             case TRANSFER -> ifRunning(n, () -> run.process(n).move(Optional.empty()));
         }
@@ -150,6 +156,11 @@ final class SimStorm implements SimFeature {
     private void crash(SimNode n) {
         run.crash(n);
         if (chance.nextInt(4) != 0) reportLost(n);
+    }
+
+    private void restart(SimNode n) {
+        run.crash(n);
+        run.start(n);
     }
 
     private void reportLost(SimNode n) {
