@@ -470,7 +470,8 @@ final class SimCluster {
     /** Models a write that is slow enough for all appends in flight to arrive during it. */
     private void meanwhile(SimNode n, ReplicaState written) {
         List<Message.Append> waiting = new ArrayList<>();
-        for (Packet p : network) {
+        // Applying an entry may give a local leader its state, and that leader may then send.
+        for (Packet p : List.copyOf(network)) {
             if (!p.to().equals(n.id) || isCut(p)) continue;
             if (p.message() instanceof Message.Append m) waiting.add(m);
             Optional<Committed> early = rules(n).committedEarly(written, n.volatileState, waiting);

@@ -61,6 +61,10 @@ class MutantTest {
     static final Set<Mutant> OF_MEMBERS =
             EnumSet.range(Mutant.NEW_MAJORITY_ALONE, Mutant.LEASE_OF_FORMER_VOTERS);
 
+    /** Only runs with lease reads can find these. */
+    private static final Set<Mutant> OF_LEASES =
+            EnumSet.range(Mutant.VOTE_NOT_HELD, Mutant.LEASE_BY_LAST_TICK);
+
     static Stream<Mutant> foundByChance() {
         return EnumSet.complementOf(EnumSet.copyOf(SCRIPTED)).stream();
     }
@@ -68,15 +72,25 @@ class MutantTest {
     @ParameterizedTest
     @MethodSource("foundByChance")
     void theSimulatorFindsEachMutant(Mutant mutant) throws IOException {
-        if (violation(mutant, knownSeed(mutant)) != null) return;
-        long seed = 0;
-        String found = null;
-        for (int i = 0; i < SEEDS_MAX && found == null; i++) {
-            seed++;
-            found = violation(mutant, seed);
+        if (finds(mutant, knownSeed(mutant))) return;
+        long seed = 1;
+        while (!finds(mutant, seed)) {
+            assertThat(++seed).as("the seeds tried for %s", mutant).isLessThanOrEqualTo(SEEDS_MAX);
         }
-        assertThat(found).as("what %d seeds found of %s", SEEDS_MAX, mutant).isNotNull();
+        // The violation must be due to the mutant.
+        new Simulation(SafetyRules.ALL, draws(mutant, seed)).run();
         System.out.println("To skip the search, write into " + KNOWN + ": " + mutant + "=" + seed);
+    }
+
+    /** To shorten the search, every run has the features that its mutant needs. */
+    private static SimChance draws(Mutant mutant, long seed) {
+        SimChance draws = new SimChance(seed);
+        if (OF_MEMBERS.contains(mutant)) draws.with("joiners", true).with("lost disk", true);
+        if (OF_LEASES.contains(mutant)) {
+            draws.with("read leases", true).with("restart of the others", true);
+            draws.with("one voter", false);
+        }
+        return draws;
     }
 
     private static long knownSeed(Mutant mutant) throws IOException {
@@ -102,15 +116,15 @@ class MutantTest {
                 .toList();
     }
 
-    private static String violation(Mutant mutant, long seed) {
+    private static boolean finds(Mutant mutant, long seed) {
         try {
-            new Simulation(mutant.rules(), seed).run();
-            return null;
+            new Simulation(mutant.rules(), draws(mutant, seed)).run();
+            return false;
         } catch (PropertyViolation | Invariants.Violation e) {
-            return "seed " + seed + ": " + e.getMessage();
+            return true;
         } catch (NoSuchElementException | NullPointerException e) {
             // Code that relies on the disabled rule has thrown, which is not a property violation.
-            return null;
+            return false;
         }
     }
 }
