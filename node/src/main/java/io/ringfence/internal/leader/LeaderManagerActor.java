@@ -22,6 +22,7 @@ import io.ringfence.api.internal.client.DeathWatch;
 import io.ringfence.internal.config.ElectionTimes;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
@@ -151,20 +152,19 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private ManagerView view() {
         Local.Tick now = shared.timers().tick();
         GroupNodes groupNodes = GroupNodes.of(getContext().getSystem(), shared);
-        Candidates candidates = shared.published().candidates();
         return new ManagerView(
                 now.nowMillis(),
                 now.chance(),
-                shared.published()
-                        .replica()
-                        .map(
-                                r ->
-                                        new ManagerView.Replica(
-                                                r.state(), r.volatileState(), candidates)),
+                shared.published().replica().map(this::replicaView),
                 shared.members().voters(),
                 groupNodes.replicas(),
                 groupNodes.successors(),
                 isMember());
+    }
+
+    private ManagerView.Replica replicaView(PublishedState.View view) {
+        Candidates candidates = shared.published().candidates();
+        return new ManagerView.Replica(view.state(), view.volatileState(), candidates);
     }
 
     private void perform(ManagerAction action, ManagerView view) {
@@ -205,13 +205,8 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private void start(ManagerAction.StartLeader a) {
-        Optional<FailoverTimeline.Loss> loss =
-                a.loss()
-                        .map(
-                                l ->
-                                        new FailoverTimeline.Loss(
-                                                l.replica().name(), l.detectedAtMillis()));
-        FailoverTimeline timeline = FailoverTimeline.startingNow(shared, loss);
+        FailoverTimeline timeline =
+                FailoverTimeline.startingNow(shared, a.loss().map(LeaderManagerActor::loss));
         ActorRef<LeaderMessage> started =
                 getContext()
                         .spawn(
@@ -225,6 +220,10 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                                 DispatcherSelector.sameAsParent());
         getContext().watch(started);
         localLeader = Optional.of(started);
+    }
+
+    private static FailoverTimeline.Loss loss(ManagerState.Loss loss) {
+        return new FailoverTimeline.Loss(loss.replica().name(), loss.detectedAtMillis());
     }
 
     private Behavior<LeadershipTransferMessage> onLeaderDiscovered(LeaderDiscovered m) {

@@ -35,7 +35,7 @@ final class SimNetwork {
     /** A process that handles no messages loses those beyond this number. */
     private static final int HELD_MAX = 60;
 
-    private static final int IN_FLIGHT_MAX = 10_000;
+    private static final int IN_FLIGHT_MAX = 2_000;
 
     private final SimTurns turns;
     private final SimCluster world;
