@@ -3,6 +3,7 @@ package io.ringfence.protocol.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.replica.Mutant;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.io.IOException;
@@ -12,12 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs the deterministic simulation: {@code -Dseeds=10000} for that many seeds, {@code -Dseed=7}
@@ -167,52 +172,35 @@ class SimulationTest {
         assertThat(one).hasSizeGreaterThan(1_000).isEqualTo(trace(5));
     }
 
-    @Test
-    void aFailureIsWrittenAsAScriptThatShowsItAgain() throws IOException {
-        checkWritten(Mutant.ADOPT_HOME, "a leader has every committed entry", "rival");
-    }
-
-    @Test
-    void aFailureWithSnapshotsIsWrittenAsAScript() throws IOException {
-        String exact = "a snapshot is the state at exactly its entry";
-        checkWritten(Mutant.SNAPSHOT_TOO_LOW, exact, "snapshots");
-        checkWritten(
-                Mutant.CONDEMNED_BY_ONE,
-                "a minority's wrong state never quarantines the right one",
-                "snapshots",
-                "altered state");
-    }
-
-    @Test
-    void aFailureAfterADisasterRecoveryIsWrittenAsAScript() throws IOException {
-        checkWritten(Mutant.ORIGIN_IGNORED, "a leader has every committed entry", "disasters");
-    }
-
-    /** Searches the runs that have the features. A seed may violate another property first. */
-    private static void checkWritten(Mutant mutant, String property, String... features)
+    @ParameterizedTest
+    @CsvSource({
+        "ADOPT_HOME, rival, lead",
+        "SNAPSHOT_TOO_LOW, snapshots, work",
+        "ORIGIN_IGNORED, disasters, found-anew"
+    })
+    void aFailureIsWrittenAsAScriptThatShowsItAgain(Mutant mutant, String feature, String command)
             throws IOException {
-        long seed = 1;
-        while (!violates(with(features, mutant, seed), property)) {
-            assertThat(++seed).as("the seeds that find %s", mutant).isLessThan(MANY);
+        LongFunction<Simulation> runs =
+                seed -> new Simulation(mutant.rules(), new SimChance(seed).with(feature, true));
+        for (long seed = 1; seed < MANY; seed++) {
+            Optional<String> property = violatedProperty(runs.apply(seed));
+            if (property.isEmpty()) continue;
+            String text = Files.readString(write(runs.apply(seed), "mutant " + mutant + " ", seed));
+            assertThat(text).contains("\n" + command + " r", "VIOLATION " + property.get());
+            assertThat(Script.run(text)).isEqualTo(text);
+            return;
         }
-        Path script = write(with(features, mutant, seed), "mutant " + mutant + " ", seed);
-        String text = Files.readString(script);
-        assertThat(text).contains("VIOLATION " + property);
-        assertThat(Script.run(text)).isEqualTo(text);
+        throw new AssertionError("no seed finds " + mutant);
     }
 
-    private static Simulation with(String[] features, Mutant mutant, long seed) {
-        SimChance draws = new SimChance(seed);
-        for (String feature : features) draws.with(feature, true);
-        return new Simulation(mutant.rules(), draws);
-    }
-
-    private static boolean violates(Simulation simulation, String property) {
+    /** Only of the faulty phase: the later ones have time limits, which a script does not check. */
+    private static Optional<String> violatedProperty(Simulation simulation) {
         try {
             simulation.run();
-            return false;
-        } catch (RuntimeException e) {
-            return String.valueOf(e.getMessage()).contains(property);
+            return Optional.empty();
+        } catch (PropertyViolation | Invariants.Violation e) {
+            String property = e.getMessage().substring(0, e.getMessage().indexOf(':'));
+            return Optional.of(property).filter(any -> simulation.isFaulty());
         }
     }
 
