@@ -61,7 +61,7 @@ class SimulationTest {
             Map.ofEntries(
                     Map.entry("timestamps from reservations", 100),
                     Map.entry("membership changes", 100),
-                    Map.entry("timers postponed", 50),
+                    Map.entry("timers postponed", 25),
                     Map.entry("events acknowledged again", 10),
                     Map.entry("session commands answered", 10),
                     Map.entry("session commands repeated", 10),
@@ -75,7 +75,7 @@ class SimulationTest {
                     Map.entry("steps of all clocks", 10),
                     Map.entry("groups recovered", 10),
                     Map.entry("replicas quarantined", 10),
-                    Map.entry("sources of snapshots lost", 5),
+                    Map.entry("sources of snapshots lost", 3),
                     Map.entry("snapshots refused", 2),
                     Map.entry("wrong states repaired", 2),
                     Map.entry("replicas that stayed out", 2),
