@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.machines.ShopRelease;
+import io.ringfence.multijvm.upgrades.ReleasedBuild;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,12 @@ record SeatsRelease(String classPath) {
                         SOURCES.resolve("Web.java")));
     }
 
+    /** The example of that build. */
+    static SeatsRelease of(ReleasedBuild build) throws IOException {
+        Path sources = build.root().resolve("examples/seats/src/main/java/seats");
+        return compile("released", build.jar(), example(sources, sources.resolve("Seats.java")));
+    }
+
     /** The example as it is. */
     static SeatsRelease second() throws IOException {
         return example("second", SOURCES.resolve("Seats.java"));
@@ -46,10 +53,14 @@ record SeatsRelease(String classPath) {
     }
 
     private static SeatsRelease example(String name, Path machine) throws IOException {
+        return compile(name, NodeProcess.jar(), example(SOURCES, machine));
+    }
+
+    private static List<Path> example(Path sources, Path machine) {
         Stream<Path> others =
                 Stream.of("Main", "Web", "Payments", "History")
-                        .map(type -> SOURCES.resolve(type + ".java"));
-        return compile(name, NodeProcess.jar(), Stream.concat(Stream.of(machine), others).toList());
+                        .map(type -> sources.resolve(type + ".java"));
+        return Stream.concat(Stream.of(machine), others).toList();
     }
 
     private static SeatsRelease compile(String name, Path jar, List<Path> sources)

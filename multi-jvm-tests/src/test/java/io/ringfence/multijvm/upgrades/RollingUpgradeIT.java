@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class RollingUpgradeIT {
     @Test
     @DisplayName(
             "all nodes of the release are upgraded in turn under load: no client sees an error from"
-                    + " a new node, and nothing is lost")
+                    + " a new node, nothing is lost, and leases last their time")
     void aRollingUpgradeCausesNoClientErrors() throws IOException {
         upgradeFrom(released());
     }
@@ -79,16 +80,20 @@ class RollingUpgradeIT {
                     ServiceJvm older = ServiceJvm.start(cluster, "older", released.protocol());
                     ServiceJvm newer = ServiceJvm.start(cluster)) {
                 List<Stop> stops = new ArrayList<>();
+                UpgradeLeases leases = new UpgradeLeases(cluster);
                 for (Node node : cluster.nodes()) {
                     askAll(cluster, node.replica(), older, newer);
                     load.awaitMore(50, TestCluster.FAILOVER);
+                    CompletableFuture<Void> abandoned = leases.abandon(node.replica());
                     long begunNanos = System.nanoTime();
                     assertThat(cluster.stop(node.replica())).isIn(0, TERMINATED);
                     stops.add(new Stop(begunNanos, System.nanoTime()));
                     load.awaitMore(50, TestCluster.FAILOVER);
                     cluster.start(node.replica());
+                    abandoned.join();
                     cluster.awaitBack(node.replica(), TestCluster.FORMING);
                     sessions.awaitMore(50, TestCluster.FAILOVER);
+                    leases.assertHeld();
                 }
                 askAll(cluster, "all", older, newer);
                 Tally tally = load.stop();
