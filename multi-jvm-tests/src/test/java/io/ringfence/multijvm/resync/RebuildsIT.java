@@ -20,7 +20,8 @@ import org.junit.jupiter.api.TestInfo;
 @Tag("release")
 class RebuildsIT {
     private static final List<String> ALL = List.of("r1", "r2", "r3");
-    private static final String LOCK_CHUNKS = "LOCK TABLE ringfence_chunk";
+    private static final String LOCK_CHUNKS =
+            "SET idle_in_transaction_session_timeout = 0; LOCK TABLE ringfence_chunk";
 
     private TillCluster tills;
     private TestCluster cluster;
@@ -86,7 +87,8 @@ class RebuildsIT {
         tills.newEpoch();
 
         Login.to(cluster.node("r1")).during(LOCK_CHUNKS, this::loseTheSourceDuringATransfer);
-        tills.await("a write is done", () -> tills.tryDeposit("r1").isPresent());
+        cluster.await(
+                "a write is done", TestCluster.FAILOVER, () -> tills.tryDeposit("r1").isPresent());
         tills.awaitTotal("r3", tills.deposit("r1", 1));
         assertThat(tills.hasLogged("r1", "committed nothing for")).isTrue();
     }
