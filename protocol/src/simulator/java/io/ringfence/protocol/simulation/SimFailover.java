@@ -143,8 +143,9 @@ final class SimFailover implements SimFeature {
             case KILLED_UNSAID -> {
                 run.crash(leader);
                 for (SimNode n : nodes) {
-                    if (chance.nextBoolean())
+                    if (chance.nextBoolean()) {
                         run.reportLost(leader, n, chance.nextInt(LATE_MILLIS));
+                    }
                 }
             }
             case FOLLOWER_KILLED -> {
@@ -178,8 +179,9 @@ final class SimFailover implements SimFeature {
             case MOVED -> {
                 SimNode next = other(leader);
                 boolean named = chance.nextBoolean();
-                if (run.runs(leader))
+                if (run.runs(leader)) {
                     run.process(leader).move(named ? Optional.of(next.id) : Optional.empty());
+                }
             }
             case RIVALS -> {
                 for (SimNode n : nodes) {

@@ -143,8 +143,9 @@ class SimTurns extends SimOperations implements SimPlacement {
                 continue;
             }
             r.process.onStep();
-            if (!r.works && !n.hangs && !n.store.jobs.isEmpty())
+            if (!r.works && !n.hangs && !n.store.jobs.isEmpty()) {
                 workIn(n, r, network.latencyMillis());
+            }
         }
         network.post();
     }
