@@ -547,7 +547,7 @@ final class SimCluster {
             clients.onApplied(n, entry);
         }
         clients.answerReads(n);
-        ledger.decisions().handOver(n, log).ifPresent(state -> atLeader(n, state));
+        ledger.decisions().handOver(n).ifPresent(state -> atLeader(n, state));
     }
 
     // Leaders.

@@ -1,11 +1,9 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Message;
@@ -28,6 +26,8 @@ final class SimDecisions {
 
     /** The speculative state that a leader offers to its local state machine, as of an entry. */
     private record Offered(EntryId at, SpeculativeState state) {}
+
+    private final List<EntryId> ids = new ArrayList<>();
 
     /** The state after each entry of the log. */
     private final List<EntryId> states = new ArrayList<>();
@@ -70,6 +70,7 @@ final class SimDecisions {
     // The model of the committed log.
 
     void cutAfter(int index) {
+        ids.subList(index, ids.size()).clear();
         states.subList(index, states.size()).clear();
         formats.subList(index, formats.size()).clear();
         effects.cutAfter(index);
@@ -77,6 +78,7 @@ final class SimDecisions {
 
     void commit(Entry entry) {
         EntryId before = states.isEmpty() ? EntryId.ZERO : states.get(states.size() - 1);
+        ids.add(entry.id());
         states.add(after(before, entry));
         effects.commit(entry);
         formats.add(
@@ -126,13 +128,14 @@ final class SimDecisions {
     }
 
     /** The state that the node's leader has requested, once it is available. */
-    Optional<Message> handOver(SimNode n, Log log) {
+    Optional<Message> handOver(SimNode n) {
         EntryId fence = wanted.get(n);
         if (fence == null || !n.leading || n.lost || n.applied < fence.index().value()) {
             return Optional.empty();
         }
         wanted.remove(n);
-        EntryId last = log.idAt(Index.of(n.applied)).orElseThrow();
+        // The state machine may be ahead of its replica's log.
+        EntryId last = ids.get((int) n.applied - 1);
         return Optional.of(new MachineMessage.StateTaken(last, at(n.applied)));
     }
 
