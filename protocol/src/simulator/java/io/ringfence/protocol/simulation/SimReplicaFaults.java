@@ -37,12 +37,19 @@ final class SimReplicaFaults implements SimFeature {
         run.require(
                 "divergence is found and rebuilt",
                 run.catchUpMillis(),
-                () -> victim.staysOut() || (!victim.altered && run.isHealthy()));
+                () ->
+                        victim.staysOut()
+                                || (run.isHealthy() && (!victim.altered || isRemoved(victim))));
         if (!victim.staysOut()) return;
         // The process had differed before.
         run.crash(victim);
         run.start(victim);
         run.converge("a replica that stayed out is rebuilt after a restart");
+    }
+
+    /** A replacement that was requested during the faulty phase may complete only now. */
+    private boolean isRemoved(SimNode n) {
+        return !run.members().orElseThrow().all().contains(n.id);
     }
 
     private static boolean isCopy(SimNode n) {
