@@ -219,6 +219,11 @@ final class SimCluster {
         atLeader(n, new Local.LocalReplicaFailed(failure));
     }
 
+    void wipe(SimNode n) {
+        quorumCheck.onWiped(n);
+        faults.wipe(n);
+    }
+
     void crash(SimNode n) {
         traceLine("! " + n + " crashes");
         n.up = false;

@@ -229,7 +229,7 @@ abstract class SimOperations {
 
     final void erase(SimNode n) {
         recorded("wipe", n);
-        world().faults().wipe(n);
+        world().wipe(n);
     }
 
     final void restoreOldDisk(SimNode n) {

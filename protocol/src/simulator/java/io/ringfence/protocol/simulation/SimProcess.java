@@ -149,12 +149,25 @@ final class SimProcess {
 
     /** The other process had not exited after all. */
     void onReturned(ReplicaId other) {
-        if (present.add(other) && leader != null) turns.present(node, present);
+        if (present.add(other) && leader != null) tellPresent();
     }
 
     void onNodeLost(ReplicaId lost) {
-        if (present.remove(lost) && leader != null) turns.present(node, present);
+        if (present.remove(lost) && leader != null) tellPresent();
         decide(new ManagerMessage.NodeLost(lost));
+    }
+
+    /**
+     * A wiped initial voter without {@code --join} finds its group only if the present members are
+     * in the cluster. Otherwise empty initial voters cannot tell that they are not new.
+     */
+    private void tellPresent() {
+        boolean mayFoundAgain =
+                turns.settings().joiners() > 0
+                        && !node.joins
+                        && node.state.founding().isEmpty()
+                        && turns.world().ledger().isFounded();
+        turns.present(node, mayFoundAgain ? turns.world().nodes().keySet() : present);
     }
 
     // The leader's actor.
@@ -182,7 +195,7 @@ final class SimProcess {
 
     private void setUp(Optional<LeaderId> resigned) {
         turns.lead(node);
-        turns.present(node, present);
+        tellPresent();
         resigned.ifPresent(by -> turns.resign(node, by));
         leader.replicating = node.leader;
         turns.wake(node);

@@ -17,15 +17,26 @@ final class SimQuorumCheck {
     private final Collection<SimNode> nodes;
     private final Ledger ledger;
 
+    /** The voters that had a wrong state when another disk was lost: two faults at once. */
+    private final Set<ReplicaId> excused = new TreeSet<>();
+
     SimQuorumCheck(Collection<SimNode> nodes, Ledger ledger) {
         this.nodes = nodes;
         this.ledger = ledger;
     }
 
+    /** The leader may condemn a wrong state, and have it dropped, before it misses this disk. */
+    void onWiped(SimNode lost) {
+        for (SimNode n : nodes) {
+            boolean wrong = n.faultyApply || ledger.divergence().hasWrongState(n);
+            if (n != lost && wrong && n.state.standing().isVoter()) excused.add(n.id);
+        }
+    }
+
     /** Called after a replica has written an event. */
     void onEvent(SimNode n, ReplicaState before, Event event) {
         boolean drops = event instanceof Event.RebuildStarted || event instanceof Event.Joined;
-        if (!drops || before.log().isEmpty()) return;
+        if (!drops || excused.remove(n.id) || before.log().isEmpty()) return;
         Ledger.check(
                 isQuorumSound(before.founding().orElseThrow(), n),
                 "a log is dropped only when a quorum of others is sound",

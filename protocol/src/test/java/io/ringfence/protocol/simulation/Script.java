@@ -147,7 +147,7 @@ final class Script {
             case "lost" -> lost(w);
             case "present" -> world.atLeader(node(w[1]), ScriptGiven.present(w[2]));
             case "resigned" -> world.atLeader(node(w[1]), ScriptGiven.resigned(w));
-            case "wipe" -> world.faults().wipe(node(w[1]));
+            case "wipe" -> world.wipe(node(w[1]));
             case "successors" -> successors.name(Arrays.stream(w).skip(1).map(this::node).toList());
             case "lead" -> lead(w);
             case "name" -> aliases.put(node(w[2]).leader.id().name(), w[1]);
