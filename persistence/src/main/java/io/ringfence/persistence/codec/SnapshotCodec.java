@@ -33,7 +33,7 @@ final class SnapshotCodec {
                         .setTotalBytes(position.totalBytes());
         if (position.version() > 0) record.setVersion(rules(position.version()));
         if (position.format() > 0) record.setFormat(dataFormat(position.format()));
-        if (position.stepsMillis() > 0) record.setStepsMillis(position.stepsMillis());
+        if (position.stepsMillis() > 0) record.getStepsBuilder().setMillis(position.stepsMillis());
         for (Readmission each : position.readmissions()) record.addReadmissions(record(each));
         position.members().ifPresent(named -> record.setMembers(MembersCodec.record(named)));
         for (Gap gap : position.gaps()) {
@@ -53,7 +53,11 @@ final class SnapshotCodec {
                 rules(p.hasVersion(), p.getVersion()),
                 p.getGapsList().stream().map(SnapshotCodec::gap).toList(),
                 dataFormat(p.hasFormat(), p.getFormat()),
-                p.getStepsMillis());
+                p.hasSteps() ? stepsMillis(p.getSteps()) : 0);
+    }
+
+    private static long stepsMillis(Proto.ClockStep p) {
+        return number(p.hasMillis(), p.getMillis(), "sum of clock steps");
     }
 
     private static Gap gap(Proto.Gap p) {
