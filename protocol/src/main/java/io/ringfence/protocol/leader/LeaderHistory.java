@@ -111,7 +111,10 @@ final class LeaderHistory {
         Witnesses here = Witnesses.at(rules, step, index);
         if (!here.differ()) return;
         List<ReplicaId> diverged = here.outvoted();
-        for (ReplicaId each : diverged) quarantineDiverged(step, each, index);
+        for (ReplicaId each : diverged) {
+            if (isRebuilding(step, each)) forget(step, each);
+            else quarantineDiverged(step, each, index);
+        }
         if (diverged.isEmpty()) {
             String differ = "replicas differ at " + index + ", and no quorum agrees:";
             step.act(new LeaderAction.Report(differ + here.describe()));
@@ -122,6 +125,12 @@ final class LeaderHistory {
             step.act(new LeaderAction.HandOver(reason));
             step.stepDown(reason);
         }
+    }
+
+    /** The digests of such a replica arrived late, and are those of its previous incarnation. */
+    private static boolean isRebuilding(LeaderStep step, ReplicaId replica) {
+        Progress p = step.replication().progress().get(replica);
+        return p.standing().filter(now -> !now.isVoter()).isPresent();
     }
 
     void quarantineDiverged(LeaderStep step, ReplicaId replica, Index index) {

@@ -85,14 +85,23 @@ final class LeaderSnapshots {
 
     /**
      * Prefers the snapshot that is partly transferred, then the newest one, then a source other
-     * than the leader's node, which is the busiest.
+     * than the leader's node, which is the busiest. In a stall a source with more of the log comes
+     * first, because a disk that stores no entries may not deliver chunks either.
      */
     private static boolean isBetter(LeaderStep step, SnapshotCatchUp catchUp, Holder a, Holder b) {
+        if (LeaderStall.stalledMillis(step) >= step.settings().checkQuorumMillis()) {
+            int byLog = match(step, a).compareTo(match(step, b));
+            if (byLog != 0) return byLog > 0;
+        }
         boolean resumes = catchUp.partial().equals(Optional.of(a.snapshot.id()));
         if (resumes != catchUp.partial().equals(Optional.of(b.snapshot.id()))) return resumes;
         int byAge = a.snapshot.index().compareTo(b.snapshot.index());
         if (byAge != 0) return byAge > 0;
         return b.replica.equals(step.localReplica());
+    }
+
+    private static Index match(LeaderStep step, Holder h) {
+        return step.replication().progress().get(h.replica).match();
     }
 
     private boolean mayOffer(LeaderStep step, Progress to, Holder h) {
@@ -174,7 +183,7 @@ final class LeaderSnapshots {
         long intervalMillis = step.settings().checkQuorumMillis();
         Progress source = step.replication().progress().get(offer.source());
         boolean responds = source != null && LeaderQuorum.isResponsive(step, source);
-        return idleMillis >= (responds ? WAIT_INTERVALS : 1) * intervalMillis;
+        return idleMillis >= (responds ? WAIT_INTERVALS * intervalMillis : intervalMillis / 2);
     }
 
     void onProgress(LeaderStep step, Progress p, SnapshotProgress m) {

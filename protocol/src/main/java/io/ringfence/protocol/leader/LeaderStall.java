@@ -32,10 +32,23 @@ final class LeaderStall {
         return waits ? step.now() - r.progressAtMillis() : 0;
     }
 
+    /**
+     * For how long the leader has not served, if only a snapshot for its own replica is missing and
+     * none can be offered. The snapshot markers that it commits meanwhile are no progress.
+     */
+    private static long unservedMillis(LeaderStep step) {
+        Replication r = step.replication();
+        if (step.state().phase() != LeaderPhase.FENCING || r.hasUncommitted()) return 0;
+        Optional<SnapshotCatchUp> local = r.progress().get(step.localReplica()).catchUp();
+        boolean noOffer = local.filter(catchUp -> catchUp.offer().isEmpty()).isPresent();
+        return noOffer ? step.now() - step.state().sinceMillis() : 0;
+    }
+
     /** The reason to step down, if the leader has stalled. */
     static Optional<String> reason(LeaderStep step, SafetyRules rules) {
         long limitMillis = intervalsMax(step) * step.settings().checkQuorumMillis();
-        if (!rules.isStalled(stalledMillis(step), limitMillis)) return Optional.empty();
+        long waitedMillis = Math.max(stalledMillis(step), unservedMillis(step));
+        if (!rules.isStalled(waitedMillis, limitMillis)) return Optional.empty();
         List<String> lagging = new ArrayList<>();
         for (Progress p : step.replication().progress().values()) {
             boolean behind = p.match().isBefore(step.replication().log().lastId().index());

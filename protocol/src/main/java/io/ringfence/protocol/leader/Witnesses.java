@@ -47,7 +47,7 @@ final class Witnesses {
      * state that a group was recovered from is right by the operator's choice.
      */
     boolean confirm(Snapshot snapshot) {
-        if (snapshot.at().equals(step.replication().founding().origin())) return true;
+        if (isRecoverySource(snapshot)) return true;
         Set<ReplicaId> agreeing = new TreeSet<>();
         reports.forEach(
                 (replica, report) -> {
@@ -56,6 +56,13 @@ final class Witnesses {
         if (agreeing.containsAll(quorum.all())) return true;
         agreeing.retainAll(independent().keySet());
         return quorum.isMetBy(agreeing);
+    }
+
+    /** No entries lead to a snapshot that follows a gap, so no replica computed it by itself. */
+    private boolean isRecoverySource(Snapshot snapshot) {
+        return snapshot.at().equals(step.replication().founding().origin())
+                && snapshot.position().gaps().stream()
+                        .anyMatch(gap -> gap.next().equals(snapshot.index()));
     }
 
     /**

@@ -73,6 +73,11 @@ final class DivergenceLedger {
         return n.altered || n.state.snapshot().filter(this::isWrong).isPresent();
     }
 
+    /** Whether the replica lost its vote because it differed, and is not readmitted yet. */
+    boolean isOutvoted(SimNode n) {
+        return n.state.standing().isRecovering() && outvoted.contains(Life.of(n.state.standing()));
+    }
+
     /** Called when a replica's state has been altered. */
     void onAltered(SimNode n) {
         boolean rebuilds = n.state.recovery().started();

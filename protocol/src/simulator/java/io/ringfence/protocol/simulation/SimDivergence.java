@@ -96,7 +96,7 @@ final class SimDivergence implements SimFeature {
     @Override
     public boolean afterFaults() {
         if (!active || nodes.stream().noneMatch(n -> ledger().isTainted(n) || n.staysOut())) {
-            return !ledger().isOutnumbered();
+            return !ledger().isOutnumbered() && !hasLostItsMajority();
         }
         for (SimNode n : nodes) if (n.faultyApply) restart(n, false);
         run.heal(nodes);
@@ -109,6 +109,11 @@ final class SimDivergence implements SimFeature {
         boolean repaired = isRepaired() && !ledger().isOutnumbered();
         run.count(repaired ? "wrong states repaired" : "wrong states without a quorum");
         return repaired;
+    }
+
+    /** A quarantine and a wiped disk at the same time count as two lost disks. */
+    private boolean hasLostItsMajority() {
+        return nodes.stream().anyMatch(ledger()::isOutvoted) && !run.disks().mayLoseAll(List.of());
     }
 
     private boolean isRepaired() {

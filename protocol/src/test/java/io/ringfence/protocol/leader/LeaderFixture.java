@@ -108,6 +108,14 @@ public final class LeaderFixture {
         return this;
     }
 
+    /** Turns the group into one that was recovered from that entry. */
+    LeaderFixture recoveredFrom(String origin) {
+        Founding f = replication().founding();
+        Founding recovered = new Founding(f.group(), state.term(), f.voters(), id(origin));
+        state = state.with(ReplicationBuilder.builder(replication()).founding(recovered).build());
+        return this;
+    }
+
     /** A fencing leader with an event-sourced state machine. */
     static LeaderFixture fencingWithEvents(String log) {
         LeaderFixture scene = campaigning();

@@ -286,6 +286,15 @@ class LeaderSnapshotsTest {
     }
 
     @Test
+    void aSourceThatWasAlreadySilentIsReplacedSooner() {
+        LeaderFixture leader = cut();
+        for (int i = 1; i <= 9; i++) leader.after(100).acknowledged(R1, 8).acknowledged(R3, 8);
+        assertThat(offered(back(leader, "0/0")).source()).isEqualTo(R2);
+        for (int i = 1; i <= 4; i++) fetchesWithoutR2(leader.after(100), 0);
+        assertThat(offered(leader.after(100)).source()).isEqualTo(R1);
+    }
+
+    @Test
     void aLeaderThatCommitsNothingSaysSoAndStepsDown() {
         LeaderFixture leader = back(cut(), "0/0").propose(1);
         for (int i = 1; i <= 29; i++) fetchesWithoutR2(leader.after(100).acknowledged(R1, 9), 0);
@@ -314,6 +323,21 @@ class LeaderSnapshotsTest {
         for (int i = 1; i <= 49; i++) fetchesWithoutR2(leader.after(100), 0);
         assertThat(leader.phase()).isEqualTo(LeaderPhase.FENCING);
         assertThat(leader.after(100).reason()).startsWith("committed nothing for 5000 ms");
+    }
+
+    @Test
+    void aLeaderWhoseReplicaGetsNoSnapshotHandsOverAlthoughItsMarkersCommit() {
+        LeaderFixture leader = begunBehind();
+        leader.opened(asVoter(R1), "0/0").opened(asVoter(R2), "1/7").opened(asVoter(R3), "1/7");
+        for (int i = 1; i <= 49; i++) {
+            leader.after(100).acknowledged(R1, 0);
+            leader.acknowledged(R2, leader.lastIndex()).acknowledged(R3, leader.lastIndex());
+        }
+        assertThat(leader.commitIndex()).isGreaterThan(8);
+        assertThat(leader.after(100).actions(LeaderAction.HandOver.class))
+                .singleElement()
+                .asString()
+                .contains("r1 needs a snapshot, and none can be offered");
     }
 
     private static void fetchesWithoutR2(LeaderFixture leader, int stored) {

@@ -4,6 +4,7 @@ import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asRecovering;
+import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -11,10 +12,13 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.ReplicaScene;
 import java.util.List;
 import java.util.Optional;
@@ -22,13 +26,13 @@ import org.junit.jupiter.api.Test;
 
 /** Whose digests count when a snapshot is offered, or a replica is quarantined or readmitted. */
 class LeaderWitnessesTest {
+    private static final String SEVEN = "1/1 1/2 1/3 1/4 1/5 1/6 1/7";
     private static final Snapshot AT_4 = snapshot("1/4");
     private static final Snapshot AT_7 = snapshot("1/7");
     private static final Snapshot AT_MARKER = snapshot("5/9");
 
     /** Serves epoch 5, with the no-op entry at index 8. */
-    private final LeaderFixture leader =
-            LeaderFixture.serving("1/1 1/2 1/3 1/4 1/5 1/6 1/7", ReplicaScene.SNAPSHOTS);
+    private final LeaderFixture leader = LeaderFixture.serving(SEVEN, ReplicaScene.SNAPSHOTS);
 
     private static Report holding(Snapshot snapshot) {
         return new Report(List.of(), Optional.of(snapshot));
@@ -137,6 +141,48 @@ class LeaderWitnessesTest {
         assertThat(leader.sentTo(R3, Message.Quarantine.class))
                 .extracting(Message.Quarantine::of)
                 .containsExactly(Optional.of(asRecovering(R3).incarnation()));
+    }
+
+    @Test
+    void aSnapshotThatWasComputedAtTheOriginNeedsWitnessesLikeAnyOther() {
+        leader.recoveredFrom("1/4").reported(R2, 8, holding(copy(altered(AT_4), R1)));
+        assertThat(leader.sentTo(R2, Message.InstallSnapshot.class)).isEmpty();
+    }
+
+    @Test
+    void theSnapshotThatAGroupWasRecoveredFromIsConfirmed() {
+        LogPosition moved = snapshot("1/2").position().movedTo(AT_4.at());
+        Snapshot origin = new Snapshot(moved, AT_4.chain(), AT_4.state(), AT_4.content(), 3, 300);
+        leader.recoveredFrom("1/4").reported(R2, 8, holding(copy(origin, R1)));
+        assertThat(leader.sentTo(R2, Message.InstallSnapshot.class))
+                .singleElement()
+                .matches(Message.InstallSnapshot::confirmed);
+    }
+
+    @Test
+    void aLateDigestOfAQuarantinedReplicaIsNoVerdictOnItsNextIncarnation() {
+        leader.reported(R1, 8, holding(AT_7)).reported(R3, 8, holding(altered(AT_7)));
+        StreamId stream = leader.progress(R3).stream();
+        leader.on(
+                new Response.StreamUnknown(
+                        asRecovering(R3), leader.state().term(), leader.state().id(), stream));
+        leader.reported(R2, 8, holding(AT_7));
+        assertThat(leader.sentTo(R3, Message.Quarantine.class)).isEmpty();
+    }
+
+    @Test
+    void inAStallASourceThatStoresEntriesIsPreferredToANewerSnapshot() {
+        LeaderFixture stalled =
+                LeaderFixture.serving(SEVEN, ReplicaScene.SNAPSHOTS, List.of(R1, R2));
+        stalled.reported(R1, 8, holding(AT_4)).reported(R2, 8, holding(AT_4));
+        stalled.reported(R1, 8, holding(snapshot("1/6"))).reported(R2, 8, holding(AT_7));
+        stalled.opened(asVoter(R3), "0/0").propose(1);
+        for (int i = 0; i < 25; i++) {
+            stalled.after(100).mismatched(asVoter(R3), 1);
+            stalled.acknowledged(R1, stalled.lastIndex()).acknowledged(R2, 8);
+        }
+        assertThat(stalled.progress(R3).catchUp().orElseThrow().offer().orElseThrow().source())
+                .isEqualTo(R1);
     }
 
     @Test
