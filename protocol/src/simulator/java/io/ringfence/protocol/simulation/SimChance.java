@@ -1,7 +1,6 @@
 package io.ringfence.protocol.simulation;
 
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -11,7 +10,7 @@ import java.util.TreeMap;
  */
 final class SimChance {
     private final long seed;
-    private final SortedMap<String, Boolean> features = new TreeMap<>();
+    private final Map<String, Boolean> features = new TreeMap<>();
 
     SimChance(long seed) {
         this.seed = seed;

@@ -12,6 +12,9 @@ final class SimStorm implements SimFeature {
     /** The longest delay of a report that a process has exited. */
     static final int REPORT_MILLIS_MAX = 100;
 
+    private static final List<SimNode.Crash> TORN =
+            List.of(SimNode.Crash.BEFORE, SimNode.Crash.IN, SimNode.Crash.AFTER);
+
     /** A run has each kind or not, and gives it a weight. */
     private enum Fault {
         CRASH(70),
@@ -124,7 +127,7 @@ final class SimStorm implements SimFeature {
     private void strike(Fault fault, SimNode n) {
         switch (fault) {
             case CRASH -> crash(n);
-            case TORN_WRITE -> run.arm(n, SimNode.Crash.values()[1 + chance.nextInt(3)]);
+            case TORN_WRITE -> run.arm(n, TORN.get(chance.nextInt(TORN.size())));
             case JOURNAL_FAILURE -> ifRunning(n, () -> run.failJournal(n));
             case PAUSE -> run.pause(n);
             case HUNG_DATABASE -> ifRunning(n, () -> run.hang(n));
