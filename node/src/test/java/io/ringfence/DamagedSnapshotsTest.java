@@ -15,12 +15,14 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Nodes in this JVM that take a snapshot every ten entries, and restart with the newest snapshot
  * damaged, or both.
  */
+@Tag("ci")
 class DamagedSnapshotsTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final String[] ALONE = {"r1"};

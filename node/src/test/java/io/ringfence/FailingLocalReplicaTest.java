@@ -17,10 +17,12 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The disk of the leader's local replica fails in various ways. */
+@Tag("ci")
 class FailingLocalReplicaTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Config TIMES =

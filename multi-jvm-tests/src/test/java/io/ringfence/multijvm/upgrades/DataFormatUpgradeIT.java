@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A rolling upgrade, under load, from the last build that writes only data format 0. */
+@Tag("release")
 class DataFormatUpgradeIT {
     private static final String BEFORE_FORMATS = "c9f8fa4d";
     private static final int NEWEST = 3;
@@ -62,7 +63,6 @@ class DataFormatUpgradeIT {
     }
 
     @Test
-    @Tag("release")
     @DisplayName("E10 the data format also rises for a state machine whose log contains commands")
     void theFormatRisesForALogOfCommands() throws IOException {
         upgrade(Kind.COMMANDS_VALUES);
