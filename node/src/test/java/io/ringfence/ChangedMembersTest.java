@@ -11,9 +11,11 @@ import io.ringfence.protocol.Rejection;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Membership changes while the group is serving. */
+@Tag("ci")
 class ChangedMembersTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 

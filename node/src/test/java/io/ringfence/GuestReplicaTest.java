@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica in the cluster of an application that controls discovery and bootstrap. */
+@Tag("ci")
 class GuestReplicaTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -131,7 +132,6 @@ class GuestReplicaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"shared", "guest"})
-    @Tag("ci")
     void itsClusterCanBeFoundByClusterBootstrap(String system) throws Exception {
         int http = TestPorts.free();
         String bootstrap =

@@ -26,9 +26,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes whose actors do not run for a while, although their processes live. */
+@Tag("ci")
 class PausedNodeTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
 

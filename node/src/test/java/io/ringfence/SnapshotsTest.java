@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes in this JVM that take a snapshot every ten entries and keep five behind it. */
@@ -155,6 +156,7 @@ class SnapshotsTest {
     }
 
     @Test
+    @Tag("ci")
     @DisplayName("after a restart of all the state is the snapshot's and what followed it")
     void allReplicasRestartFromTheirSnapshots() {
         add(PAST_THE_LOG + 3);

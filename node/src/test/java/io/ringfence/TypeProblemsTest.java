@@ -82,6 +82,7 @@ class TypeProblemsTest {
     }
 
     @Test
+    @Tag("ci")
     void aNewGroupOfThreeFailsButOneWithDataStartsAndRebuildsAWipedReplica() {
         List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
         Queue<Object> written = new ConcurrentLinkedQueue<>();

@@ -14,9 +14,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that do not read, or do not finish their request. */
+@Tag("ci")
 class ClientMemoryHttpTest {
     private static final int KIB = 1024;
     private static final int LIMIT = 1024 * KIB;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Mistakes in types and rules are found although the generator only ever adds tea. */
+@Tag("ci")
 class HiddenMistakesTest {
     sealed interface Command {}
 
@@ -67,7 +68,6 @@ class HiddenMistakesTest {
 
     /** Its apply throws a NullPointerException for a null item, which is a valid rejection. */
     @Test
-    @Tag("ci")
     void aCorrectStateMachinePasses() {
         check(Shop::new);
     }
@@ -285,7 +285,6 @@ class HiddenMistakesTest {
     }
 
     @Test
-    @Tag("ci")
     void aNullReplyPassesIfTheCodecSupportsIt() {
         check(SupportsNullReplies::new);
     }
@@ -369,7 +368,6 @@ class HiddenMistakesTest {
     }
 
     @Test
-    @Tag("ci")
     void aNullKeyIsNoMistakeWithTheDefaultJson() {
         check(KeepsNullItems::new);
     }
@@ -415,7 +413,6 @@ class HiddenMistakesTest {
     }
 
     @Test
-    @Tag("ci")
     void aCommandThatNeverFinishesIsFound() {
         Generators<Command> clients =
                 new Generators<>(random -> new Add("tea", 1), Optional.empty());

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A codec that loses only values which the generator never produces is found. */
+@Tag("ci")
 class LossyCodecTest {
     private interface Loss<T> extends UnaryOperator<T>, Serializable {}
 
@@ -133,7 +134,6 @@ class LossyCodecTest {
     }
 
     @Test
-    @Tag("ci")
     void anEventEncoderMayRejectAValue() {
         check(Part.EVENTS, "name", (Loss<String>) LossyCodecTest::latinOnly);
     }
@@ -156,7 +156,6 @@ class LossyCodecTest {
     }
 
     @Test
-    @Tag("ci")
     void theDefaultJsonLosesNoVariedValue() {
         MachineCheck.of(JsonDepot::new).commands(Parcel::tame).seeds(1).run();
     }

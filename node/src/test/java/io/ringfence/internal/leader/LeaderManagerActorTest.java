@@ -60,6 +60,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -190,6 +191,7 @@ class LeaderManagerActorTest {
     }
 
     @Test
+    @Tag("ci")
     void aSlowCandidateIsLeftAloneUntilItMakesNoMoreProgress() {
         loseR1();
         probe(L2);

@@ -32,9 +32,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches of actors on nodes that are not {@code Up}, for which Akka's own watch is wrong. */
+@Tag("ci")
 class DeathWatchTest {
     /** Long enough for Akka's own watch to respond, and for ours to check again. */
     private static final Duration SILENCE = Duration.ofMillis(500);
