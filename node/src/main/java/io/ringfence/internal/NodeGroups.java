@@ -20,6 +20,7 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.GroupValidator;
+import io.ringfence.internal.config.MemoryBudget;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupContext;
@@ -75,6 +76,7 @@ public final class NodeGroups {
     private final Map<String, Started<?, ?>> started = new HashMap<>();
     private final MeterFactory meterFactory = new MeterFactory();
     private final HostedGroups hosted;
+    private final MemoryBudget budget;
     private final DataOwnership data;
     private final ChunkStores chunkStores;
     private final ActorRef<BalanceActor.Command> balance;
@@ -88,6 +90,7 @@ public final class NodeGroups {
         ForcedDisconnect.prepare(system);
         ProcessProbes.start(Adapter.toClassic(system));
         this.hosted = new HostedGroups(system);
+        this.budget = MemoryBudget.of(system.settings().config(), hosted::count);
         this.data = new DataOwnership(system);
         this.chunkStores = ChunkStores.of(system.settings().config());
         this.balance = system.systemActorOf(BalanceActor.create(), "ringfence-balance", DISPATCHER);
@@ -163,7 +166,8 @@ public final class NodeGroups {
         LongSupplier timeMillis = () -> published.timeMillis(timers.moment());
         LeaderDecisions decisions =
                 LeaderDecisions.of(roster.group(), machine, effects(tags, machine, timeMillis));
-        return new GroupContext(roster, settings, timers, published, metrics, decisions);
+        return new GroupContext(
+                roster, settings, timers, published, metrics, decisions, budget, false);
     }
 
     /** Only event-sourced groups have timers and outboxes, and metrics for them. */

@@ -3,6 +3,7 @@ package io.ringfence.internal.context;
 import com.typesafe.config.Config;
 import io.ringfence.Failover;
 import io.ringfence.Settings;
+import io.ringfence.internal.config.MemoryBudget;
 import io.ringfence.internal.config.SkippedSnapshots;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.ReplicaId;
@@ -26,7 +27,9 @@ public record GroupContext(
         PublishedState published,
         GroupMetrics metrics,
         LeaderDecisions decisions,
+        MemoryBudget budget,
         boolean warmup) {
+    /** A group that has the default budget for itself. */
     public GroupContext(
             Roster roster,
             Settings settings,
@@ -34,7 +37,15 @@ public record GroupContext(
             PublishedState published,
             GroupMetrics metrics,
             LeaderDecisions decisions) {
-        this(roster, settings, timers, published, metrics, decisions, false);
+        this(
+                roster,
+                settings,
+                timers,
+                published,
+                metrics,
+                decisions,
+                MemoryBudget.standard(),
+                false);
     }
 
     /** A warm-up group, whose only voter is named like this node's replica. */
@@ -46,6 +57,7 @@ public record GroupContext(
                 new PublishedState(),
                 GroupMetrics.none(),
                 LeaderDecisions.none(),
+                MemoryBudget.standard(),
                 true);
     }
 

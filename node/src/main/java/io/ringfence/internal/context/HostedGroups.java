@@ -13,24 +13,25 @@ import java.util.Set;
  */
 public final class HostedGroups {
     private final ActorSystem<?> system;
-    private final int expected;
     private final boolean guest;
     private final Set<String> started = new HashSet<>();
     private final Set<String> ended = new HashSet<>();
+    private volatile int count;
 
     public HostedGroups(ActorSystem<?> system) {
         this.system = system;
-        this.expected = HostSetup.of(system).map(HostSetup::groups).orElse(1);
+        this.count = HostSetup.of(system).map(HostSetup::groups).orElse(1);
         this.guest = GuestConfig.isGuest(system.settings().config());
     }
 
     public synchronized void started(String group) {
         started.add(group);
+        count = Math.max(count, started.size());
     }
 
     /** At least one. */
-    public synchronized int count() {
-        return Math.max(expected, started.size());
+    public int count() {
+        return count;
     }
 
     /**
