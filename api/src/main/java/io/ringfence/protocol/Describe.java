@@ -19,6 +19,7 @@ public final class Describe {
 
     public static String rejection(Rejection rejection) {
         if (rejection instanceof Rejection.NotServing r) return "NotServing(" + r.reason() + ")";
+        if (rejection.full()) return "Full(" + rejection.reason() + ")";
         if (rejection instanceof Rejection.Overloaded r) {
             return "Overloaded(retry after " + r.retryAfterMillis() + " ms)";
         }

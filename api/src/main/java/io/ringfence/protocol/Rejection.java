@@ -5,14 +5,32 @@ public sealed interface Rejection {
     /** Returns a human-readable reason. */
     String reason();
 
+    /** Whether this is an {@link Overloaded} of a full group, which waiting alone does not mend. */
+    default boolean full() {
+        return false;
+    }
+
     /** No leader is serving. Retry later. */
     record NotServing(String reason) implements Rejection {}
 
-    /** Too many requests are pending. Retry after the given time. */
-    record Overloaded(long retryAfterMillis) implements Rejection {
-        @Override
-        public String reason() {
-            return "overloaded: too much is pending, or memory is short";
+    /**
+     * The group cannot take the request now.
+     *
+     * @param full false if too many requests are pending: retry after the given time. True if the
+     *     group has no room for what the command adds: a retry succeeds only after data was deleted
+     *     or memory was added, as the reason explains
+     */
+    record Overloaded(long retryAfterMillis, String reason, boolean full) implements Rejection {
+        private static final long FULL_RETRY_MILLIS = 1_000;
+
+        /** Too many requests are pending. */
+        public Overloaded(long retryAfterMillis) {
+            this(retryAfterMillis, "overloaded: too much is pending, or memory is short", false);
+        }
+
+        /** The group is full. The reason names the limit, its figures and the remedy. */
+        public static Overloaded ofFull(String reason) {
+            return new Overloaded(FULL_RETRY_MILLIS, reason, true);
         }
     }
 

@@ -9,11 +9,27 @@ public sealed interface Rejection {
     /** Returns a human-readable reason. */
     String reason();
 
+    /** Whether this is an {@link Overloaded} of a full group, which waiting alone does not mend. */
+    default boolean full() {
+        return false;
+    }
+
     /** No reachable node is serving. Retry later. */
     record NotServing(String reason) implements Rejection {}
 
-    /** Too many requests are pending, or too many sessions are open. Retry after the given time. */
-    record Overloaded(String reason, Duration retryAfter) implements Rejection {}
+    /**
+     * The group cannot take the request now.
+     *
+     * @param full false if too many requests are pending, or too many sessions are open: retry
+     *     after the given time. True if the group has no room for the write: a retry succeeds only
+     *     after keys were deleted or memory was added, as the reason explains
+     */
+    record Overloaded(String reason, Duration retryAfter, boolean full) implements Rejection {
+        /** Too many requests are pending, or too many sessions are open. */
+        public Overloaded(String reason, Duration retryAfter) {
+            this(reason, retryAfter, false);
+        }
+    }
 
     /**
      * The key does not have the expected version. The current version is empty if the key does not

@@ -83,7 +83,8 @@ final class Requester implements Sender {
 
     private static boolean isOverloaded(Outcome<?> outcome) {
         return outcome instanceof Outcome.Rejected<?> o
-                && o.rejection() instanceof Rejection.Overloaded;
+                && o.rejection() instanceof Rejection.Overloaded
+                && !o.rejection().full();
     }
 
     /**

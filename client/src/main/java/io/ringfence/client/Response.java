@@ -14,6 +14,7 @@ record Response(HttpResponse http) {
     static final ObjectMapper JSON = new ObjectMapper();
 
     private static final int NOT_FOUND = 404;
+    private static final Duration FULL_RETRY = Duration.ofSeconds(1);
 
     /** The body as JSON; a {@code MissingNode} if it is not valid JSON. */
     JsonNode json() {
@@ -85,6 +86,7 @@ record Response(HttpResponse http) {
             case 413 -> new Rejection.TooLarge(reason);
             case 429 -> new Rejection.Overloaded(reason, millis(problem, "retryAfterMillis"));
             case 503 -> new Rejection.NotServing(reason);
+            case 507 -> new Rejection.Overloaded(reason, FULL_RETRY, true);
             default -> new Rejection.BadRequest(reason);
         };
     }

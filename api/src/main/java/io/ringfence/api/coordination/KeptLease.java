@@ -306,6 +306,7 @@ final class KeptLease<R> {
 
     private static boolean isFinal(Outcome<?> outcome) {
         if (!(outcome instanceof Outcome.Rejected<?> o)) return outcome instanceof Outcome.Done<?>;
+        if (o.rejection().full()) return true;
         return !(o.rejection() instanceof Rejection.NotServing)
                 && !(o.rejection() instanceof Rejection.Overloaded);
     }

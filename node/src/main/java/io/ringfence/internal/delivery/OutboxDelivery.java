@@ -276,9 +276,12 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                 outcome = send(ClientRequest.Kind.ACKNOWLEDGE, request)) {
             checkActive();
             if (outcome instanceof Outcome.Rejected<Payload> o
-                    && o.rejection() instanceof Rejection.Failed rejected) {
+                    && (o.rejection() instanceof Rejection.Failed || o.rejection().full())) {
                 String why =
-                        "the command for event " + upTo + " was rejected: " + rejected.message();
+                        "the command for event "
+                                + upTo
+                                + " was rejected: "
+                                + o.rejection().reason();
                 pause(why, null, () -> !isWaiting(upTo));
             } else {
                 TimeUnit.MILLISECONDS.sleep(Backoff.after(1).toMillis());

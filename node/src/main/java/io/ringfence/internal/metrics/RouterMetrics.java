@@ -85,6 +85,7 @@ public final class RouterMetrics {
 
     private static String nameOf(Rejection rejection) {
         if (rejection instanceof Rejection.NotServing) return "not_serving";
+        if (rejection.full()) return "full";
         if (rejection instanceof Rejection.Overloaded) return "overloaded";
         if (rejection instanceof Rejection.TooLarge) return "too_large";
         if (rejection instanceof Rejection.Failed) return "failed";

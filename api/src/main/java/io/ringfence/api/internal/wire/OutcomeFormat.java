@@ -67,6 +67,9 @@ public final class OutcomeFormat {
             record.setNotServing(r.reason());
         } else if (rejection instanceof Rejection.Overloaded r) {
             record.setOverloadedRetryAfterMillis(r.retryAfterMillis());
+            if (!r.equals(new Rejection.Overloaded(r.retryAfterMillis()))) {
+                record.setOverloadedReason(r.reason()).setOverloadedFull(r.full());
+            }
         } else if (rejection instanceof Rejection.TooLarge r) {
             record.setTooLarge(
                     ClientProto.Rejection.TooLarge.newBuilder()
@@ -97,7 +100,13 @@ public final class OutcomeFormat {
                 return new Rejection.NotServing(record.getNotServing());
             }
             case OVERLOADED_RETRY_AFTER_MILLIS -> {
-                return new Rejection.Overloaded(record.getOverloadedRetryAfterMillis());
+                long retryAfterMillis = record.getOverloadedRetryAfterMillis();
+                return record.hasOverloadedReason()
+                        ? new Rejection.Overloaded(
+                                retryAfterMillis,
+                                record.getOverloadedReason(),
+                                record.getOverloadedFull())
+                        : new Rejection.Overloaded(retryAfterMillis);
             }
             case TOO_LARGE -> {
                 ProtoValues.present(

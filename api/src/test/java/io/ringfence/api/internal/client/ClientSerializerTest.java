@@ -158,6 +158,16 @@ class ClientSerializerTest {
     }
 
     @Test
+    void aFullGroupIsOverloadedWithFieldsThatEarlierReleasesSkip() {
+        Outcome<Payload> full = new Outcome.Rejected<>(Rejection.Overloaded.ofFull("r1 is full"));
+        assertThat(OutcomeFormat.decode(OutcomeFormat.encode(full))).isEqualTo(full);
+        ClientProto.Outcome.Builder older = OutcomeFormat.record(full).toBuilder();
+        older.getRejectedBuilder().clearOverloadedReason().clearOverloadedFull();
+        assertThat(OutcomeFormat.outcome(older.build()))
+                .isEqualTo(new Outcome.Rejected<>(new Rejection.Overloaded(1_000)));
+    }
+
+    @Test
     void theEncodingOfAnOutcomeIsStable() {
         List<String> golden =
                 outcomes().stream()

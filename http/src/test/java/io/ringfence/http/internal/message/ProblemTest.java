@@ -37,6 +37,17 @@ class ProblemTest {
     }
 
     @Test
+    void aFullGroupIs507WithACodeAndInvitesNoRetry() {
+        Problem problem = Problem.of(Rejection.Overloaded.ofFull("r1 is full"));
+        assertThat(problem.fields())
+                .containsEntry("status", 507)
+                .containsEntry("outcome", "rejected")
+                .containsEntry("code", "full")
+                .containsEntry("detail", "r1 is full");
+        assertThat(retryAfter(problem)).isEmpty();
+    }
+
+    @Test
     void aRetryableRejectionHasRetryAfter() {
         assertThat(retryAfter(Problem.of(new Rejection.Overloaded(200)))).isEqualTo("1");
         assertThat(retryAfter(Problem.of(new Rejection.Overloaded(2001)))).isEqualTo("3");
