@@ -35,6 +35,7 @@ public final class ConfigValidator {
         configValidator.frame();
         configValidator.chunkStore();
         SkippedSnapshots.isOn(config); // Throws for an invalid value.
+        HeapMarks.of(config, Runtime.getRuntime().maxMemory()); // So does this.
         MemoryBudget.of(config, () -> 1); // So does this.
         return List.copyOf(configValidator.problems);
     }

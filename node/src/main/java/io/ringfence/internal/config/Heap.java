@@ -1,6 +1,7 @@
 package io.ringfence.internal.config;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
+import com.sun.management.GcInfo;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -10,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
@@ -18,6 +21,21 @@ import javax.management.openmbean.CompositeData;
 
 /** Observes how much of this JVM's heap remains in use after each garbage collection. */
 public final class Heap {
+    /**
+     * The result of a collection.
+     *
+     * @param complete whether it looked at the whole heap, and so left little garbage
+     */
+    record Collected(long leftBytes, boolean complete) {}
+
+    /**
+     * These collectors stand for the pauses of a concurrent cycle, which free little or nothing.
+     */
+    private static final Pattern PAUSES = Pattern.compile(".* Pauses|G1 Concurrent GC");
+
+    private static final Pattern YOUNG =
+            Pattern.compile("G1 Young Generation|Copy|PS Scavenge|ZGC Minor Cycles");
+
     private static final Heap INSTANCE = createAndSubscribe();
 
     private final long maxBytes = Runtime.getRuntime().maxMemory();
@@ -26,7 +44,7 @@ public final class Heap {
                     .filter(pool -> pool.getType() == MemoryType.HEAP)
                     .map(MemoryPoolMXBean::getName)
                     .collect(Collectors.toSet());
-    private final List<LongConsumer> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Collected>> listeners = new CopyOnWriteArrayList<>();
     private volatile long usedBytes;
 
     private Heap() {}
@@ -49,14 +67,48 @@ public final class Heap {
         if (!notification
                 .getType()
                 .equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) return;
-        Map<String, MemoryUsage> left =
-                GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData())
-                        .getGcInfo()
-                        .getMemoryUsageAfterGc();
+        GarbageCollectionNotificationInfo info =
+                GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
+        if (PAUSES.matcher(info.getGcName()).matches()) return;
+        Collected collected = new Collected(left(info.getGcInfo()), isComplete(info.getGcName()));
+        usedBytes = collected.leftBytes();
+        for (Consumer<Collected> listener : listeners) listener.accept(collected);
+    }
+
+    private long left(GcInfo collection) {
+        Map<String, MemoryUsage> left = collection.getMemoryUsageAfterGc();
         long bytes = 0;
         for (String pool : pools) bytes += left.get(pool).getUsed();
-        usedBytes = bytes;
-        for (LongConsumer listener : listeners) listener.accept(bytes);
+        return bytes;
+    }
+
+    private static boolean isComplete(String collector) {
+        return !PAUSES.matcher(collector).matches() && !YOUNG.matcher(collector).matches();
+    }
+
+    /** Requests a full collection, and blocks until it has ended. The JVM may do less. */
+    Collected collect() {
+        // A JVM also skips a collection while native code holds an array.
+        for (int attempt = 0; attempt < 2; attempt++) {
+            long before = completeCollections();
+            System.gc();
+            Runtime runtime = Runtime.getRuntime();
+            long bytes = runtime.totalMemory() - runtime.freeMemory();
+            if (completeCollections() > before) return new Collected(bytes, true);
+        }
+        return new Collected(usedBytes, false);
+    }
+
+    private static long completeCollections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> isComplete(collector.getName()))
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
+    }
+
+    /** In use after the last collection; 0 before the first one. */
+    long leftBytes() {
+        return usedBytes;
     }
 
     public long maxBytes() {
@@ -77,6 +129,15 @@ public final class Heap {
 
     /** Passes the bytes in use to the listener after each collection, until the JVM exits. */
     public void onCollected(LongConsumer listener) {
+        subscribe(collected -> listener.accept(collected.leftBytes()));
+    }
+
+    /** The listener is called after each collection, on a thread of the JVM. It must not block. */
+    void subscribe(Consumer<Collected> listener) {
         listeners.add(listener);
+    }
+
+    void unsubscribe(Consumer<Collected> listener) {
+        listeners.remove(listener);
     }
 }

@@ -19,6 +19,7 @@ import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
 import com.typesafe.config.Config;
 import io.ringfence.api.StateMachine;
+import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.config.SkippedSnapshots;
 import io.ringfence.internal.context.GroupContext;
@@ -97,6 +98,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final OperatorReports reports;
     private final Retention retention;
     private final SkippedSnapshots skipped;
+    private final NodeHeap heap;
     private VolatileState volatileState = VolatileState.NONE;
     private ReplicaClock clock = ReplicaClock.NONE;
 
@@ -163,6 +165,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 new RemovalDetector(shared, siblings.router(), Rosters.mayJoin(config), reader);
         this.retention = storage.retention(config);
         this.skipped = SkippedSnapshots.of(config);
+        this.heap = NodeHeap.of(context.getSystem());
         this.rules = rules(shared, reader);
     }
 
@@ -209,6 +212,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         ReplicaState after = state.replay(event);
         written = after;
         retention.onFolded(state);
+        if (event instanceof Event.EntriesAppended e) heap.accepted(e.entries());
+        else if (event instanceof Event.SnapshotTaken) heap.freed();
         reports.folded(event, after);
         return after;
     }
@@ -349,7 +354,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     /** Proves ownership first: a process that was superseded during a pause must not respond. */
     private void respond(ActorRef<LeaderMessage> to, Response answer) {
-        Response timed = clock.addTo(answer, shared.timers().moment());
+        Response measured = answer instanceof Response.Appended m ? m.with(heap.reading()) : answer;
+        Response timed = clock.addTo(measured, shared.timers().moment());
         storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(timed)));
     }
 

@@ -29,6 +29,8 @@ import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.message.ClockReading;
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.Optional;
@@ -148,6 +150,15 @@ final class ResponseCodec {
         return record.build();
     }
 
+    private static Proto.HeapReading heapReading(HeapReading heap) {
+        return Proto.HeapReading.newBuilder()
+                .setLevel(heap.level().number())
+                .setLiveBytes(heap.liveBytes())
+                .setMaxBytes(heap.maxBytes())
+                .setFullBytes(heap.fullBytes())
+                .build();
+    }
+
     private static Proto.ClockReading clockReading(ClockReading clock) {
         Proto.ClockReading.Builder record =
                 Proto.ClockReading.newBuilder().setWallMillis(clock.wallMillis());
@@ -176,6 +187,7 @@ final class ResponseCodec {
         if (report.restoring()) record.setRestoring(true);
         report.halted().ifPresent(record::setHalted);
         record.setComparable(report.comparable());
+        if (m.heap().level() != HeapLevel.ROOM) record.setHeap(heapReading(m.heap()));
         m.clock().ifPresent(clock -> record.setClock(clockReading(clock)));
         return record.build();
     }
@@ -325,7 +337,16 @@ final class ResponseCodec {
                             p.getRestoring(),
                             p.hasHalted() ? Optional.of(p.getHalted()) : Optional.empty(),
                             p.getComparable()),
-                    optional(p.hasClock(), p.getClock(), Header::clock));
+                    optional(p.hasClock(), p.getClock(), Header::clock),
+                    p.hasHeap() ? heap(p.getHeap()) : HeapReading.ROOM);
+        }
+
+        private static HeapReading heap(Proto.HeapReading p) {
+            return new HeapReading(
+                    HeapLevel.of(p.getLevel()),
+                    p.getLiveBytes(),
+                    p.getMaxBytes(),
+                    p.getFullBytes());
         }
 
         Response snapshotProgress(Proto.SnapshotProgress p) {

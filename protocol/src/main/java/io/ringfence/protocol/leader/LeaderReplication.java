@@ -174,7 +174,9 @@ final class LeaderReplication {
         if (sender.isEmpty()) return;
         boolean sound = quorum.isSound(step, m.from().replica());
         Progress acknowledged =
-                sender.get().acknowledged(m.from(), m.match(), m.round(), step.now());
+                sender.get()
+                        .acknowledged(m.from(), m.match(), m.round(), step.now())
+                        .measured(m.heap(), step.now());
         step.become(step.replication().with(acknowledged.halted(m.report().halted())));
         if (m.match().isAfter(sender.get().match())) LeaderStall.onCatchingUp(step);
         snapshots.onAcknowledged(step, m.from().replica());

@@ -6,6 +6,8 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,7 @@ import java.util.Optional;
  * @param halted the human-readable reason why its state machine has halted, if it has
  * @param comparison whether a recovering replica has computed the same state as the voters
  * @param markers present while the replica waits for a snapshot that all voters take
+ * @param heap of the replica's node, from its last acknowledgement
  */
 @RecordBuilder
 @RecordBuilder.Options(
@@ -53,7 +56,8 @@ public record Progress(
         Program program,
         Optional<String> halted,
         Comparison comparison,
-        Optional<MarkerSchedule> markers) {
+        Optional<MarkerSchedule> markers,
+        GroupHeap.Reported heap) {
 
     /** The comparison of a recovering replica's state with the voters', on the current stream. */
     public enum Comparison {
@@ -81,7 +85,8 @@ public record Progress(
                 Program.VOTER,
                 Optional.empty(),
                 Comparison.NONE,
-                Optional.empty());
+                Optional.empty(),
+                GroupHeap.Reported.ROOM);
     }
 
     /** A new stream starts at match 0 and knows nothing of the old one. */
@@ -121,6 +126,12 @@ public record Progress(
     Progress halted(Optional<String> reason) {
         if (halted.equals(reason)) return this;
         return ProgressBuilder.builder(this).halted(reason).build();
+    }
+
+    Progress measured(HeapReading reading, long now) {
+        boolean room = reading.level() == HeapLevel.ROOM;
+        if (room && heap.reading().level() == HeapLevel.ROOM) return this;
+        return ProgressBuilder.builder(this).heap(new GroupHeap.Reported(reading, now)).build();
     }
 
     Progress acknowledged(Standing from, Index upTo, Round round, long now) {

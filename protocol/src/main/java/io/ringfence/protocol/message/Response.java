@@ -181,6 +181,7 @@ public sealed interface Response extends Message {
      * The replica's log is durable, and matches the leader's, up to {@code match}.
      *
      * @param clock as in {@link Granted}
+     * @param heap of the replica's node, added when the response is sent
      */
     record Appended(
             Standing from,
@@ -190,7 +191,8 @@ public sealed interface Response extends Message {
             Index match,
             Round round,
             Report report,
-            Optional<ClockReading> clock)
+            Optional<ClockReading> clock,
+            HeapReading heap)
             implements Response {
         public Appended(
                 Standing from,
@@ -200,11 +202,27 @@ public sealed interface Response extends Message {
                 Index match,
                 Round round,
                 Report report) {
-            this(from, term, leader, stream, match, round, report, Optional.empty());
+            this(
+                    from,
+                    term,
+                    leader,
+                    stream,
+                    match,
+                    round,
+                    report,
+                    Optional.empty(),
+                    HeapReading.ROOM);
         }
 
         public Appended with(ClockReading now) {
-            return new Appended(from, term, leader, stream, match, round, report, Optional.of(now));
+            return new Appended(
+                    from, term, leader, stream, match, round, report, Optional.of(now), heap);
+        }
+
+        /** A node with room sends no figures. */
+        public Appended with(HeapReading now) {
+            if (now.level() == HeapLevel.ROOM) return this;
+            return new Appended(from, term, leader, stream, match, round, report, clock, now);
         }
     }
 

@@ -1,0 +1,171 @@
+package io.ringfence.internal.config;
+
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
+
+/**
+ * Derives a node's level from what its garbage collections leave, and decides when a full
+ * collection is worth its pause (ADR 0062). Times are on a monotonic clock. Not thread-safe.
+ */
+final class HeapMeasure {
+    static final long NEVER = Long.MAX_VALUE;
+
+    /** An accepted byte is in the log, and may be in the state. */
+    private static final int ACCEPTED_FACTOR = 2;
+
+    /** Collections that raise no level take at most the time divided by this. */
+    private static final int TIME_DIVISOR = 100;
+
+    /** So many of them may follow one another after a quiet time. */
+    private static final int BURST = 4;
+
+    /** A full collection takes about a millisecond for this many live bytes. */
+    private static final long BYTES_PER_MILLI = 1 << 20;
+
+    private static final long SHORT_PAUSE_MILLIS = 250;
+    private static final long FULL_INTERVAL_MILLIS = 2_000;
+    private static final long QUIET_INTERVAL_MILLIS = 60_000;
+
+    private final HeapMarks marks;
+    private HeapLevel level = HeapLevel.ROOM;
+    private long liveBytes;
+
+    /** What the last collection of any kind left, with the garbage that it did not look at. */
+    private long leftBytes;
+
+    private long acceptedBytes;
+    private long suspectedAtMillis = NEVER;
+    private long measuredAtMillis;
+    private long pauseMillis;
+
+    /** When the time that past collections took is earned back. */
+    private long paidAtMillis;
+
+    private boolean changed;
+    private boolean required;
+    private boolean ignored;
+
+    HeapMeasure(HeapMarks marks) {
+        this.marks = marks;
+    }
+
+    HeapReading reading() {
+        return new HeapReading(level, liveBytes, marks.maxBytes(), marks.fullBytes());
+    }
+
+    private long suspectedBytes() {
+        return leftBytes + ACCEPTED_FACTOR * acceptedBytes;
+    }
+
+    /** The node has appended entries of that size, or has compacted its log if it is 0. */
+    void accepted(long bytes, long nowMillis) {
+        acceptedBytes += bytes;
+        changed = true;
+        suspect(nowMillis);
+    }
+
+    /** How many more bytes the node can accept before {@link #dueAtMillis} may change. */
+    long slackBytes() {
+        if (level.isAtLeast(HeapLevel.FULL) && !changed) return 0;
+        long suspected = suspectedBytes();
+        long mark = marks.nextBytes(level);
+        if (suspected > mark) mark = Math.max(mark, marks.fullBytes());
+        if (suspected > mark) mark = marks.urgentBytes(level);
+        return Math.max(0, mark - suspected) / ACCEPTED_FACTOR;
+    }
+
+    /** A collection that may have left garbage. It can lower the level, but raises none. */
+    void collectedPartly(long bytes, long nowMillis) {
+        leftBytes = bytes;
+        acceptedBytes = 0;
+        if (ignored) {
+            // No better figure will come. Without an allowance, garbage would make nodes full.
+            settle(Math.max(Math.min(bytes, liveBytes) / 2, bytes - 2 * marks.stepBytes()));
+        } else if (bytes < liveBytes || (level == HeapLevel.ROOM && !passes(bytes))) {
+            settle(bytes);
+        }
+        suspect(nowMillis);
+    }
+
+    /** A collection of the whole heap, whoever caused it. */
+    void collectedFully(long bytes, long nowMillis) {
+        leftBytes = bytes;
+        acceptedBytes = 0;
+        measuredAtMillis = nowMillis;
+        changed = false;
+        required = false;
+        settle(bytes);
+        suspect(nowMillis);
+    }
+
+    /**
+     * The collection that was due has ended.
+     *
+     * @param before the level when it was requested
+     */
+    void requested(HeapLevel before, Heap.Collected result, long tookMillis, long nowMillis) {
+        ignored = !result.complete();
+        if (ignored) collectedPartly(result.leftBytes(), nowMillis);
+        else collectedFully(result.leftBytes(), nowMillis);
+        measuredAtMillis = nowMillis;
+        changed = false;
+        required = false;
+        pauseMillis = tookMillis;
+        if (before.isAtLeast(level)) {
+            paidAtMillis = Math.max(paidAtMillis, nowMillis) + TIME_DIVISOR * tookMillis;
+        }
+    }
+
+    /** Makes a collection due at once if the node may be full without knowing it. */
+    boolean requireIfSuspected() {
+        required |= !ignored && isSuspected() && suspectedBytes() > marks.fullBytes();
+        return required;
+    }
+
+    /** When to request a full collection; {@link #NEVER} while the node has room. */
+    long dueAtMillis() {
+        if (required || (!ignored && suspectedBytes() > marks.urgentBytes(level))) return 0;
+        long wanted = Math.min(confirmAtMillis(), repeatAtMillis());
+        return Math.max(wanted, paidAtMillis - (BURST - 1) * TIME_DIVISOR * pauseMillis);
+    }
+
+    /**
+     * Before a long pause for a mere warning, the collector gets time to refute the suspicion with
+     * a cycle of its own.
+     */
+    private long confirmAtMillis() {
+        if (!isSuspected()) return NEVER;
+        if (ignored) return measuredAtMillis + QUIET_INTERVAL_MILLIS;
+        if (suspectedBytes() > marks.fullBytes()) return suspectedAtMillis;
+        long expectedMillis = leftBytes / BYTES_PER_MILLI;
+        return suspectedAtMillis + TIME_DIVISOR * Math.max(0, expectedMillis - SHORT_PAUSE_MILLIS);
+    }
+
+    /** Without writes no collection would show that there is room again. */
+    private long repeatAtMillis() {
+        if (level == HeapLevel.ROOM) return NEVER;
+        if (level.isAtLeast(HeapLevel.FULL) && changed) {
+            return measuredAtMillis + FULL_INTERVAL_MILLIS;
+        }
+        int divisor = level.isAtLeast(HeapLevel.FULL) ? 2 * TIME_DIVISOR : 10 * TIME_DIVISOR;
+        return measuredAtMillis + Math.max(QUIET_INTERVAL_MILLIS, divisor * pauseMillis);
+    }
+
+    private void settle(long bytes) {
+        liveBytes = bytes;
+        level = marks.level(bytes, level);
+    }
+
+    private void suspect(long nowMillis) {
+        suspectedAtMillis =
+                passes(suspectedBytes()) ? Math.min(suspectedAtMillis, nowMillis) : NEVER;
+    }
+
+    private boolean isSuspected() {
+        return suspectedAtMillis != NEVER;
+    }
+
+    private boolean passes(long bytes) {
+        return bytes > marks.nextBytes(level);
+    }
+}

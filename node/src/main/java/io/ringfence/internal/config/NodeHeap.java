@@ -1,0 +1,170 @@
+package io.ringfence.internal.config;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.javadsl.Adapter;
+import com.typesafe.config.Config;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * The live heap of a node, and its level (ADR 0062). It requests the collections that {@link
+ * HeapMeasure} wants on a thread that exists only while one is due. No method blocks. Thread-safe.
+ */
+public final class NodeHeap implements Extension {
+    private static final ExtensionId<NodeHeap> ID = new Id();
+    private static final long THREAD_IDLE_SECONDS = 10;
+
+    private final Heap heap = Heap.ofThisJvm();
+    private final Consumer<Heap.Collected> listener = this::onCollected;
+    private final long originNanos = System.nanoTime();
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, NodeHeap::newThread);
+    private final HeapMarks marks;
+    private final HeapMeasure measure;
+
+    /** The bytes that were accepted, and that the measure does not know of yet. */
+    private final AtomicLong acceptedBytes = new AtomicLong();
+
+    private volatile long slackBytes;
+    private volatile HeapReading reading;
+    private Future<?> timer;
+    private long timerAtMillis = HeapMeasure.NEVER;
+    private boolean collecting;
+    private boolean stopped;
+
+    NodeHeap(Config config) {
+        this.marks = HeapMarks.of(config, heap.maxBytes());
+        this.measure = new HeapMeasure(marks);
+        this.reading = measure.reading();
+        thread.setKeepAliveTime(THREAD_IDLE_SECONDS, TimeUnit.SECONDS);
+        thread.allowCoreThreadTimeOut(true);
+        thread.setRemoveOnCancelPolicy(true);
+    }
+
+    public static NodeHeap of(ActorSystem<?> system) {
+        return ID.apply(system);
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "ringfence-heap");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** The last measurement. As cheap as reading a field. */
+    public HeapReading reading() {
+        return reading;
+    }
+
+    public HeapLevel level() {
+        return reading.level();
+    }
+
+    /** Whether the node should free the memory that it can do without. */
+    public boolean isGivingBack() {
+        return level().isAtLeast(HeapLevel.GIVING_BACK);
+    }
+
+    /** Each replica reports the entries that it appends, which count until the next collection. */
+    public void accepted(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) bytes += entry.sizeBytes();
+        if (acceptedBytes.addAndGet(bytes) > slackBytes) report();
+    }
+
+    /** Memory was freed, for example by a snapshot. A full node soon measures again. */
+    public void freed() {
+        report();
+    }
+
+    /**
+     * For tests: takes that share of the heap as the result of a full collection. From then on the
+     * node ignores the real heap.
+     */
+    public synchronized void assumePercent(int percent) {
+        stop();
+        measure.collectedFully(marks.maxBytes() / 100 * percent, nowMillis());
+        publish();
+    }
+
+    synchronized void start() {
+        heap.subscribe(listener);
+        measure.collectedPartly(heap.leftBytes(), nowMillis());
+        publish();
+    }
+
+    synchronized void stop() {
+        stopped = true;
+        heap.unsubscribe(listener);
+        thread.shutdownNow();
+    }
+
+    private synchronized void report() {
+        measure.accepted(acceptedBytes.getAndSet(0), nowMillis());
+        publish();
+    }
+
+    private synchronized void onCollected(Heap.Collected collected) {
+        if (stopped) return;
+        if (acceptedBytes.getAndSet(0) > 0) measure.accepted(0, nowMillis());
+        if (collected.complete()) measure.collectedFully(collected.leftBytes(), nowMillis());
+        else measure.collectedPartly(collected.leftBytes(), nowMillis());
+        publish();
+    }
+
+    private void publish() {
+        reading = measure.reading();
+        slackBytes = stopped ? Long.MAX_VALUE : measure.slackBytes();
+        long dueAtMillis = measure.dueAtMillis();
+        if (stopped || collecting || dueAtMillis == timerAtMillis) return;
+        if (timer != null) timer.cancel(false);
+        timerAtMillis = dueAtMillis;
+        if (dueAtMillis == HeapMeasure.NEVER) return;
+        timer = thread.schedule(this::collect, dueAtMillis - nowMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void collect() {
+        HeapLevel before;
+        synchronized (this) {
+            timerAtMillis = HeapMeasure.NEVER;
+            collecting = !stopped && measure.dueAtMillis() <= nowMillis();
+            if (!collecting) {
+                publish();
+                return;
+            }
+            before = level();
+        }
+        long begunMillis = nowMillis();
+        Heap.Collected result = heap.collect();
+        synchronized (this) {
+            collecting = false;
+            if (stopped) return;
+            acceptedBytes.set(0);
+            measure.requested(before, result, nowMillis() - begunMillis, nowMillis());
+            publish();
+        }
+    }
+
+    private long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - originNanos);
+    }
+
+    private static final class Id extends ExtensionId<NodeHeap> {
+        @Override
+        public NodeHeap createExtension(ActorSystem<?> system) {
+            NodeHeap heap = new NodeHeap(system.settings().config());
+            Adapter.toClassic(system).registerOnTermination(heap::stop);
+            heap.start();
+            return heap;
+        }
+    }
+}
