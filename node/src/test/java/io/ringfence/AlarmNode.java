@@ -30,7 +30,7 @@ final class AlarmNode implements AutoCloseable {
     final GroupHandle<Alarms.Command, Alarms.Counts> group;
     private final String replica;
     private final Disk disk;
-    private final ActorSystem<Void> system;
+    final ActorSystem<Void> system;
 
     private AlarmNode(String replica, Disk disk, String settings, String... voters) {
         this.replica = replica;

@@ -72,6 +72,19 @@ public interface EventSourced<S, C, E, R> {
     }
 
     /**
+     * Whether the command can make the state larger, or add timers or outbox events. A full group
+     * rejects such a command unless its decision changes nothing, and still takes the others. Only
+     * the leader of a full group calls it, after {@link #decide}.
+     *
+     * @throws UnsupportedOperationException by default. The leader then compares the sizes of the
+     *     collections in the states before and after the command, as after any other exception. It
+     *     does not see into their elements, so override this method if collections are nested
+     */
+    default boolean mayGrow(C command) {
+        throw new UnsupportedOperationException("the state machine does not override mayGrow");
+    }
+
+    /**
      * The change that a command made, for watches. Empty if there is nothing to report. Returns one
      * value for all events of the command. After an exception, watches have to start again.
      */

@@ -65,6 +65,18 @@ public interface StateMachine<S, C, R> {
     }
 
     /**
+     * Whether the command can make the state larger. A full group rejects such commands, and still
+     * takes the others, so return false for all that delete. Only the leader of a full group calls
+     * it, on the leader's thread, and no replica repeats the call.
+     *
+     * @throws UnsupportedOperationException by default. The effect of the command is then unknown,
+     *     as after any other exception: it is rejected only when memory is almost exhausted
+     */
+    default boolean mayGrow(C command) {
+        throw new UnsupportedOperationException("the state machine does not override mayGrow");
+    }
+
+    /**
      * What a leader reserves at the start of its epoch, to answer queries that use something up,
      * such as unique numbers. Empty for a machine without such queries.
      *

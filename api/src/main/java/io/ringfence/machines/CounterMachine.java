@@ -57,6 +57,11 @@ final class CounterMachine implements StateMachine<Long, CounterCommand, Counter
     }
 
     @Override
+    public boolean mayGrow(CounterCommand command) {
+        return false;
+    }
+
+    @Override
     public CounterReply query(Long state, CounterCommand query) {
         if (query instanceof Get) return new Value(state);
         throw new IllegalArgumentException("a change is not a query: submit it");

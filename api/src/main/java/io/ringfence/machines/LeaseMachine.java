@@ -51,6 +51,12 @@ final class LeaseMachine
         throw new AssertionError("no rule for " + command);
     }
 
+    /** Leases have a limit of their own, so locks and elections work in a full group. */
+    @Override
+    public boolean mayGrow(LeaseCommand command) {
+        return false;
+    }
+
     /** A query has no timestamp, so it cannot determine whether a lease has expired. */
     @Override
     public LeaseReply query(TreePMap<String, Lease> state, LeaseCommand query) {

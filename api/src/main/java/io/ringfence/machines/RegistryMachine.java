@@ -62,6 +62,12 @@ final class RegistryMachine<S extends Map<String, Value>>
         return new Applied<>(state, query(state, command));
     }
 
+    /** An overwrite counts too: the leader has no state to compare it with. */
+    @Override
+    public boolean mayGrow(RegistryCommand command) {
+        return command instanceof Put;
+    }
+
     @Override
     public RegistryReply query(S state, RegistryCommand query) {
         if (query instanceof Get q) {

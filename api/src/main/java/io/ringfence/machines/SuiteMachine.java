@@ -129,6 +129,17 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
         return new Applied<>(after.state().with(keys), after.reply());
     }
 
+    /** Only puts add data. The leader cannot know which branch of a transaction will run. */
+    @Override
+    public boolean mayGrow(SuiteCommand command) {
+        if (command instanceof KnownTransaction c) return mayGrow(c.transaction());
+        if (command instanceof Transaction c) {
+            return c.then().stream().anyMatch(REGISTRY::mayGrow)
+                    || c.otherwise().stream().anyMatch(REGISTRY::mayGrow);
+        }
+        return command instanceof Put || command instanceof PutEphemeral;
+    }
+
     @Override
     public SuiteReply query(State state, SuiteCommand query) {
         if (query instanceof RegistryCommand q) {

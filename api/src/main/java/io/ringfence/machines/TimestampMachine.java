@@ -50,6 +50,11 @@ final class TimestampMachine implements StateMachine<Long, TimestampCommand, Tim
     }
 
     @Override
+    public boolean mayGrow(TimestampCommand command) {
+        return false;
+    }
+
+    @Override
     public Optional<Reservation<Long, TimestampCommand, TimestampReply>> reservation(
             Duration ahead) {
         return Optional.of(TimestampWindow.none(ahead));

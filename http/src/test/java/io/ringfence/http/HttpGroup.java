@@ -19,6 +19,7 @@ import io.ringfence.KeyExpiry;
 import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.StateMachine;
+import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
@@ -144,6 +145,12 @@ public final class HttpGroup implements AutoCloseable {
     /** The node leaves its cluster gracefully. The HTTP server keeps running. */
     void leave() {
         CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
+    }
+
+    /** The node takes that share of its heap as used. Returns once its leader knows. */
+    public void assumeHeapPercent(int percent) {
+        NodeHeap.of(system).assumePercent(percent);
+        send(request("/v1/registry/no-such-key").DELETE());
     }
 
     MeterRegistry meters() {

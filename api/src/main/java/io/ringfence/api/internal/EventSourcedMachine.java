@@ -216,6 +216,11 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     }
 
     @Override
+    public boolean mayGrow(C command) {
+        return rules.mayGrow(command);
+    }
+
+    @Override
     public R query(S state, C query) {
         return rules.query(state, new Context(EntryId.ZERO, 0, version()), query);
     }

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.management.Notification;
@@ -125,11 +124,6 @@ public final class Heap {
         long collected = usedBytes;
         Runtime runtime = Runtime.getRuntime();
         return collected > 0 ? collected : runtime.totalMemory() - runtime.freeMemory();
-    }
-
-    /** Passes the bytes in use to the listener after each collection, until the JVM exits. */
-    public void onCollected(LongConsumer listener) {
-        subscribe(collected -> listener.accept(collected.leftBytes()));
     }
 
     /** The listener is called after each collection, on a thread of the JVM. It must not block. */

@@ -6,13 +6,18 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.session.DecidingState;
+import io.ringfence.protocol.session.Sessions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,6 +31,9 @@ import java.util.stream.IntStream;
 public final class LeaderDecisions {
     private record Computed(EntryId at, DecidingState<?> state) {}
 
+    /** The sessions of the local replica after an entry. */
+    private record AppliedSessions(Index at, Sessions sessions) {}
+
     private final int version;
     private final int format;
     private final Optional<SpeculativeState> fixedState;
@@ -33,46 +41,37 @@ public final class LeaderDecisions {
     private final GroupEffects effects;
     private final boolean hasTimers;
     private final AtomicReference<Computed> computed = new AtomicReference<>();
+    private volatile AppliedSessions applied = new AppliedSessions(Index.ZERO, Sessions.NONE);
 
-    private LeaderDecisions(
-            int version,
-            int format,
-            Optional<SpeculativeState> fixedState,
-            MachineErrors errors,
-            GroupEffects effects,
-            boolean hasTimers) {
+    private LeaderDecisions(String group, StateMachine<?, ?, ?> machine, GroupEffects effects) {
         this.effects = effects;
-        this.hasTimers = hasTimers;
-        this.version = version;
-        this.format = format;
-        this.fixedState = fixedState;
-        this.errors = errors;
+        this.hasTimers = machine instanceof EventSourcedMachine<?, ?, ?, ?> m && m.hasTimers();
+        this.version = machine.version();
+        this.format = MachineFormats.HIGHEST;
+        this.errors = new MachineErrors(group);
+        this.fixedState =
+                machine instanceof EventSourcedMachine
+                        ? Optional.empty()
+                        : Optional.of(new CommandDecoder(machine));
+    }
+
+    private LeaderDecisions() {
+        this.effects = GroupEffects.none();
+        this.hasTimers = false;
+        this.version = 0;
+        this.format = 0;
+        this.errors = new MachineErrors("");
+        this.fixedState = Optional.of(SpeculativeState.COMMANDS);
     }
 
     /** For a group whose leader does not decode commands. */
     public static LeaderDecisions none() {
-        return new LeaderDecisions(
-                0,
-                0,
-                Optional.of(SpeculativeState.COMMANDS),
-                new MachineErrors(""),
-                GroupEffects.none(),
-                false);
+        return new LeaderDecisions();
     }
 
     public static LeaderDecisions of(
             String group, StateMachine<?, ?, ?> machine, GroupEffects effects) {
-        MachineErrors errors = new MachineErrors(group);
-        boolean byState = machine instanceof EventSourcedMachine;
-        return new LeaderDecisions(
-                machine.version(),
-                MachineFormats.HIGHEST,
-                byState
-                        ? Optional.empty()
-                        : Optional.of(CommandDecoder.of(machine.codec(), errors)),
-                errors,
-                effects,
-                machine instanceof EventSourcedMachine<?, ?, ?, ?> m && m.hasTimers());
+        return new LeaderDecisions(group, machine, effects);
     }
 
     /** The highest data format that the replica reports to its leader. */
@@ -104,6 +103,11 @@ public final class LeaderDecisions {
         return fixedState;
     }
 
+    /** The local replica reports its sessions, so that a full group recognizes a retry. */
+    public void applied(EntryId at, Sessions sessions) {
+        applied = new AppliedSessions(at.index(), sessions);
+    }
+
     /** Called after each step of the leader on this node. */
     void afterStep(LeaderState leader) {
         if (!leader.phase().replicates()) {
@@ -129,28 +133,31 @@ public final class LeaderDecisions {
     }
 
     /** The state that the leader computed after the given entry, if that is currently offered. */
-    public Optional<DecidingState<?>> after(EntryId applied) {
+    public Optional<DecidingState<?>> after(EntryId entry) {
         Computed next = computed.get();
-        if (next == null || next.at().index().isAfter(applied.index())) return Optional.empty();
+        if (next == null || next.at().index().isAfter(entry.index())) return Optional.empty();
         computed.compareAndSet(next, null);
-        boolean same = SafetyRules.ALL.mayTakeOver(next.at(), applied);
+        boolean same = SafetyRules.ALL.mayTakeOver(next.at(), entry);
         return same ? Optional.of(next.state()) : Optional.empty();
     }
 
     /**
      * Rejects a command that this release cannot decode, instead of appending it. A replica of a
      * later release might decode it, and its state would diverge.
-     *
-     * @param codecs one for each data format
      */
-    private record CommandDecoder(List<Codec<?, ?>> codecs, MachineErrors errors)
-            implements SpeculativeState {
-        static CommandDecoder of(Codec<?, ?> codec, MachineErrors errors) {
-            List<Codec<?, ?>> codecs =
+    private final class CommandDecoder implements SpeculativeState {
+        private final StateMachine<?, ?, ?> machine;
+
+        /** One for each data format. */
+        private final List<Codec<?, ?>> codecs;
+
+        CommandDecoder(StateMachine<?, ?, ?> machine) {
+            Codec<?, ?> codec = machine.codec();
+            this.machine = machine;
+            this.codecs =
                     IntStream.rangeClosed(DataFormat.FIRST, DataFormat.CURRENT)
-                            .<Codec<?, ?>>mapToObj(format -> MachineFormats.in(format, codec))
+                            .<Codec<?, ?>>mapToObj(each -> MachineFormats.in(each, codec))
                             .toList();
-            return new CommandDecoder(codecs, errors);
         }
 
         @Override
@@ -168,6 +175,19 @@ public final class LeaderDecisions {
                 Content refused = Content.Decided.refused(ExceptionText.unreadable(e), c.session());
                 return new Decided(Entry.of(command.id(), command.stampMillis(), refused), this);
             }
+        }
+
+        @Override
+        public Growth growth(Payload command, Decided decided, int format) {
+            return decided.entry().content() instanceof Content.Command
+                    ? DeclaredGrowth.of(machine, command, format, errors)
+                    : Growth.NONE;
+        }
+
+        @Override
+        public Optional<Seen> seen(InSession command) {
+            AppliedSessions known = applied;
+            return Optional.of(new Seen(known.at(), known.sessions().hasAnswered(command)));
         }
 
         @Override

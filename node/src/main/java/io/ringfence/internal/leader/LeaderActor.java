@@ -112,7 +112,6 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private final Drain drain = new Drain();
     private final LeaderTicks ticks;
     private final ClockMonitor clocks;
-    private final HeapLimit heapLimit = HeapLimit.ofThisJvm();
 
     /** {@code resigned} is the leader that stepped down in favour of this one, if any. */
     static Behavior<LeaderMessage> create(
@@ -333,7 +332,6 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
             Optional<Requests.Caller> caller = Requests.Caller.of(request);
             if (caller.isEmpty()) getContext().getSelf().tell(request);
             else if (drain.started()) rejectNotServing(caller.get());
-            else if (heapLimit.rejects(request)) responses.add(caller.get(), HeapLimit.rejected());
             else messages.add(requests.register(request, caller.get(), shared));
         }
         return messages.isEmpty() ? flushOrStop() : decide(messages);

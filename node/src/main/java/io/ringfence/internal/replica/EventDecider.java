@@ -4,6 +4,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.internal.context.DeclaredGrowth;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.MachineErrors;
@@ -13,6 +14,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Decision;
 import java.security.SecureRandom;
@@ -86,6 +88,16 @@ record EventDecider<S, C>(
         } finally {
             metrics.decided(id, begun);
         }
+    }
+
+    @Override
+    public Growth declaredGrowth(Payload command, int format) {
+        return DeclaredGrowth.of(machine, command, format, errors());
+    }
+
+    @Override
+    public Growth growth(S before, S after) {
+        return StateComparison.of(before, after);
     }
 
     private Context context(EntryId id, long stampMillis, int version) {

@@ -128,6 +128,7 @@ public final class Machine<S, C, R> {
         machine.sessions = restored.sessions();
         machine.effects = restored.effects();
         decisions.effects().applied(restored.effects());
+        decisions.applied(snapshot.at(), restored.sessions());
         machine.applied = snapshot.at();
         machine.stampMillis = snapshot.position().stampMillis();
         machine.stepsMillis = snapshot.position().stepsMillis();
@@ -206,6 +207,7 @@ public final class Machine<S, C, R> {
     void publishChanges() {
         changes.publishUpTo(applied);
         decisions.effects().applied(effects);
+        decisions.applied(applied, sessions);
     }
 
     EntryId applied() {

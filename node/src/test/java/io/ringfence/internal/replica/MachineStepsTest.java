@@ -148,7 +148,10 @@ class MachineStepsTest {
         submit("timer");
         step(DAY_MILLIS);
         assertThat(machine.query(json("")).orElseThrow()).isEqualTo(json("86401000 1000"));
-        Entry fired = ((DecidingState<?>) leader).fire(EntryId.of(1, 5), nowMillis + 7, 1).entry();
+        Entry fired =
+                ((DecidingState<?>) leader)
+                        .fire(EntryId.of(1, 5), nowMillis + 7, 1, growth -> Optional.empty())
+                        .entry();
         assertThat(((Content.Decided) fired.content()).events())
                 .containsExactly(json("86401007 1007"));
     }

@@ -24,8 +24,10 @@ final class LeaderCommands {
 
     private final LeaderAdmission admission;
     private final LeaderEntries entries;
+    private final LeaderGrowth growth;
 
-    LeaderCommands(LeaderAdmission admission, LeaderEntries entries) {
+    LeaderCommands(LeaderAdmission admission, LeaderEntries entries, LeaderGrowth growth) {
+        this.growth = growth;
         this.admission = admission;
         this.entries = entries;
     }
@@ -83,13 +85,21 @@ final class LeaderCommands {
             step.become(r.with(deferred));
         }
         if (nextTimerMillis(r) <= stamp) {
-            append(step, deciding(r).orElseThrow().fire(nextId(step), stamp, r.log().version()));
+            fire(step, stamp);
             return true;
         }
         if (deferred.isEmpty()) return false;
         step.become(r.with(deferred.withoutFirst()));
         decide(step, deferred.first().message(), stamp);
         return true;
+    }
+
+    private void fire(LeaderStep step, long stamp) {
+        Replication r = step.replication();
+        DecidingState<?> state = deciding(r).orElseThrow();
+        append(
+                step,
+                state.fire(nextId(step), stamp, r.log().version(), g -> growth.refusal(step, g)));
     }
 
     private void decide(LeaderStep step, Message message, long stamp) {
@@ -103,6 +113,11 @@ final class LeaderCommands {
                 Entry.of(nextId(step), stamp, new Content.Command(m.payload(), m.session()));
         SpeculativeState.Decided decided =
                 r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
+        Optional<Rejection> full = growth.rejection(step, m, decided);
+        if (full.isPresent()) {
+            step.act(new LeaderAction.Reject(m.request(), full.get()));
+            return;
+        }
         if (r.log().format() < EntryEffects.FORMAT && hasEffects(decided.entry())) {
             if (entries.activateEffects(step)) {
                 // Activating the data format took the command's entry id, so decide again.
@@ -120,7 +135,7 @@ final class LeaderCommands {
         return entry.content() instanceof Content.Decided c && !c.effects().isEmpty();
     }
 
-    private static void acknowledge(LeaderStep step, Acknowledge m, long stamp) {
+    private void acknowledge(LeaderStep step, Acknowledge m, long stamp) {
         Replication r = step.replication();
         EntryId upTo = m.acknowledgement().upTo().entry();
         if (deciding(r).isEmpty() || r.log().format() < EntryEffects.FORMAT) {
@@ -142,12 +157,22 @@ final class LeaderCommands {
                             .acknowledge(
                                     id, stamp, m.acknowledgement(), m.command(), r.log().version());
             if (result instanceof Acknowledged.Accepted accepted) {
-                append(step, accepted.decided());
-                step.act(new LeaderAction.Accept(m.request(), id));
+                accept(step, m, accepted.decided());
             } else {
                 reject(step, m, new Rejection.Failed(((Acknowledged.Rejected) result).why()));
             }
         }
+    }
+
+    /** Without room for the handler's command, the event stays in its outbox. */
+    private void accept(LeaderStep step, Acknowledge m, SpeculativeState.Decided decided) {
+        Optional<String> full = m.command().flatMap(c -> growth.refusal(step, c, decided));
+        if (full.isPresent()) {
+            reject(step, m, Rejection.Overloaded.ofFull(full.get()));
+            return;
+        }
+        append(step, decided);
+        step.act(new LeaderAction.Accept(m.request(), decided.entry().id()));
     }
 
     private static void reject(LeaderStep step, Acknowledge m, Rejection why) {

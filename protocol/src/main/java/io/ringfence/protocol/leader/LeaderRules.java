@@ -89,7 +89,7 @@ public final class LeaderRules {
         this.replication =
                 new LeaderReplication(rules, reads, snapshots, readiness, members, entries);
         this.admission = new LeaderAdmission(entries, members);
-        this.commands = new LeaderCommands(admission, entries);
+        this.commands = new LeaderCommands(admission, entries, new LeaderGrowth(rules));
         this.recovery = new LeaderRecovery(rules, replication);
         this.election = new LeaderElection(rules, recovery);
         this.failures = new LeaderFailures(election, recovery, replication);

@@ -1,5 +1,10 @@
 package io.ringfence.protocol.log;
 
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import java.util.Optional;
+
 /**
  * The speculative state in which a leader handles commands. For an event-sourced state machine, it
  * is the state after all entries of the leader's log, committed or not, and is discarded when the
@@ -36,6 +41,23 @@ public interface SpeculativeState {
      * @param format the data format in which the command is read, and the entry is written
      */
     Decided decide(Entry command, int version, int format);
+
+    /**
+     * What a result of {@link #decide} does to the size of the state. Never throws.
+     *
+     * @param format the data format in which the command is read
+     */
+    default Growth growth(Payload command, Decided decided, int format) {
+        return Growth.UNKNOWN;
+    }
+
+    /** Whether the entries up to {@code upTo} have answered a command of a session. */
+    record Seen(Index upTo, boolean answered) {}
+
+    /** What the local replica knows of a command. Empty if {@link #decide} recognizes retries. */
+    default Optional<Seen> seen(InSession command) {
+        return Optional.empty();
+    }
 
     /** The state after an entry that did not come from {@link #decide}. */
     SpeculativeState after(Entry entry);

@@ -22,11 +22,13 @@ import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TermFence;
+import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
+import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
@@ -420,6 +422,25 @@ public class SafetyRules {
     /** A leader whose voters respond, but commit nothing, must not claim to serve. */
     public boolean isStalled(long stalledMillis, long limitMillis) {
         return stalledMillis >= limitMillis;
+    }
+
+    /** Every replica stores what the leader accepts, so the fullest node counts (ADR 0062). */
+    public HeapLevel groupLevel(HeapLevel ofLeader, HeapLevel ofFullest) {
+        return ofFullest;
+    }
+
+    /** A full group stops growing, and still takes the commands that make room. */
+    public boolean rejectsGrowth(HeapLevel level, Growth growth) {
+        return switch (growth) {
+            case SHRINKS, NONE -> false;
+            case UNKNOWN -> level.isAtLeast(HeapLevel.CRITICAL);
+            case GROWS -> level.isAtLeast(HeapLevel.FULL);
+        };
+    }
+
+    /** Its session executes a command once, and a rejection would claim that it never did. */
+    public boolean passesAsRetry(boolean appendedBefore) {
+        return appendedBefore;
     }
 
     /** The replicas that contradict a majority about the same position. */

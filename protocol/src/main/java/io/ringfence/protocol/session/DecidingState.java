@@ -10,9 +10,11 @@ import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.SpeculativeState;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -58,6 +60,16 @@ public record DecidingState<S>(
         default Decision<S> onTimer(
                 S state, String key, EntryId id, long stampMillis, int version, int format) {
             return Decision.refused("the state machine has no timers", state);
+        }
+
+        /** What the state machine says about the command, if anything. Never throws. */
+        default Growth declaredGrowth(Payload command, int format) {
+            return Growth.UNKNOWN;
+        }
+
+        /** Compares the sizes of two states. Never throws. */
+        default Growth growth(S before, S after) {
+            return Growth.UNKNOWN;
         }
 
         /** For logs and metrics: a timer has fired, or was postponed for that reason. */
@@ -119,6 +131,28 @@ public record DecidingState<S>(
     @Override
     public Decided decide(Entry command, int version, int format) {
         return once(command, () -> checked(machine.decide(state, command, version, format), ""));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // this state made the decision
+    public Growth growth(Payload command, Decided decided, int format) {
+        Content.Decided content = (Content.Decided) decided.entry().content();
+        // A retry, a rejection by the state machine, or a reply alone.
+        if (content.events().isEmpty() && content.effects().scheduled().isEmpty()) {
+            return Growth.NONE;
+        }
+        Growth declared = machine.declaredGrowth(command, format);
+        if (declared != Growth.UNKNOWN) return declared;
+        return growth(((DecidingState<S>) decided.after()).state(), content.effects());
+    }
+
+    /** Timers and events do not count against a command that makes room. */
+    private Growth growth(S after, EntryEffects decided) {
+        Growth growth = machine.growth(state, after);
+        if (growth != Growth.NONE) return growth;
+        int timers = effects.after(EntryId.ZERO, 0, List.of(), decided).timers().size();
+        boolean adds = timers > effects.timers().size() || !decided.outboxes().isEmpty();
+        return adds ? Growth.GROWS : Growth.NONE;
     }
 
     /** Rejects the command, as if the state machine had done so. */
@@ -197,11 +231,26 @@ public record DecidingState<S>(
         return decision;
     }
 
-    /** Fires the next timer, which must be due, or postpones it if its decision is a rejection. */
-    public Decided fire(EntryId id, long stampMillis, int version) {
+    /**
+     * Fires the next timer, which must be due, or postpones it if its decision is a rejection.
+     *
+     * @param refusal why the group has no room for a decision with that growth
+     */
+    public Decided fire(
+            EntryId id,
+            long stampMillis,
+            int version,
+            Function<Supplier<Growth>, Optional<String>> refusal) {
         ScheduledTimer timer = effects.nextTimer().orElseThrow();
-        Decision<S> decision =
+        Decision<S> made =
                 checked(machine.onTimer(state, timer.key(), id, stampMillis, version, format), "");
+        Supplier<Growth> growth =
+                () -> growth(made.after(), made.effects().firing(timer.key(), stampMillis));
+        Decision<S> decision =
+                made.refusal()
+                        .or(() -> refusal.apply(growth))
+                        .map(why -> Decision.refused(why, state))
+                        .orElse(made);
         machine.fired(timer, stampMillis, decision.refusal());
         EntryEffects result =
                 decision.refusal().isPresent()

@@ -142,6 +142,12 @@ public final class Sessions {
         return new Verdict.Execute(after);
     }
 
+    /** Whether the command has had its result, so that a retry is not executed. */
+    public boolean hasAnswered(InSession command) {
+        int at = indexOf(command.session());
+        return at >= 0 && all.get(at).resultOf(command.sequence()).isPresent();
+    }
+
     /** Stores the result of a command that {@link #admit} accepted for the same entry. */
     public Sessions remember(InSession command, Remembered what) {
         int at = indexOf(command.session());

@@ -18,6 +18,7 @@ import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
@@ -72,9 +73,22 @@ final class EffectsFixture {
                     List.of(Payload.utf8(event)),
                     Payload.EMPTY,
                     Optional.empty(),
-                    "",
+                    command,
                     List.of(),
                     effects);
+        }
+
+        @Override
+        public Growth declaredGrowth(Payload command, int format) {
+            if (command.utf8().endsWith(" harmless")) return Growth.NONE;
+            return command.utf8().endsWith(" harmful") ? Growth.GROWS : Growth.UNKNOWN;
+        }
+
+        /** The state is the last command, which may name its growth. */
+        @Override
+        public Growth growth(String before, String after) {
+            for (Growth each : Growth.values()) if (after.contains(each.name())) return each;
+            return Growth.NONE;
         }
 
         @Override

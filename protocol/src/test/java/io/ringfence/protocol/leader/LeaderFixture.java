@@ -25,8 +25,12 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.SnapshotSkipping;
+import io.ringfence.protocol.log.SpeculativeState;
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
@@ -303,6 +307,27 @@ public final class LeaderFixture {
                         Index.of(match),
                         round,
                         Report.NONE));
+    }
+
+    /** The replica acknowledges all entries, and its node has used 384 of 512 MiB. */
+    LeaderFixture heap(ReplicaId from, HeapLevel level) {
+        StreamId stream = progress(from).stream();
+        Index last = Index.of(lastIndex());
+        return on(
+                new Response.Appended(
+                                asVoter(from),
+                                state.term(),
+                                state.id(),
+                                stream,
+                                last,
+                                Round.ZERO,
+                                Report.NONE)
+                        .with(new HeapReading(level, 384 << 20, 512 << 20, 358 << 20)));
+    }
+
+    LeaderFixture deciding(SpeculativeState ahead) {
+        state = state.with(replication().ahead(replication().log().lastId(), ahead));
+        return this;
     }
 
     /** The replica responds to a heartbeat with that report. */

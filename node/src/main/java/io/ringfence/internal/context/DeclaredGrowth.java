@@ -1,0 +1,27 @@
+package io.ringfence.internal.context;
+
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.log.Growth;
+
+/** Asks a state machine whether a command may grow its state. Never throws. */
+public final class DeclaredGrowth {
+    private DeclaredGrowth() {}
+
+    public static <C> Growth of(
+            StateMachine<?, C, ?> machine, Payload command, int format, MachineErrors errors) {
+        try {
+            C decoded =
+                    MachineFormats.in(Math.min(format, DataFormat.CURRENT), machine.codec())
+                            .decodeCommand(command.toByteArray());
+            return machine.mayGrow(decoded) ? Growth.GROWS : Growth.NONE;
+        } catch (UnsupportedOperationException undeclared) {
+            return Growth.UNKNOWN;
+        } catch (Throwable e) {
+            errors.log("asking whether a command may grow the state", e);
+            return Growth.UNKNOWN;
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.ringfence.protocol.leader;
+
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Growth;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.SpeculativeState;
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
+import io.ringfence.protocol.message.Local.Propose;
+import io.ringfence.protocol.replica.SafetyRules;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Decides which commands a full group rejects (ADR 0062). That happens before an entry exists, so
+ * no replica has to come to the same result.
+ */
+final class LeaderGrowth {
+    private static final long MIB = 1 << 20;
+
+    private final SafetyRules rules;
+
+    LeaderGrowth(SafetyRules rules) {
+        this.rules = rules;
+    }
+
+    /** Why the group has no room for a decision. Asks for the growth only if the group is full. */
+    Optional<String> refusal(LeaderStep step, Supplier<Growth> asked) {
+        GroupHeap heap = GroupHeap.of(step.state());
+        if (!heap.level().isAtLeast(HeapLevel.FULL)) return Optional.empty();
+        Growth growth = asked.get();
+        HeapLevel level = rules.groupLevel(GroupHeap.ofLeader(step.state()).level(), heap.level());
+        return rules.rejectsGrowth(level, growth)
+                ? Optional.of(reason(heap, growth))
+                : Optional.empty();
+    }
+
+    Optional<String> refusal(LeaderStep step, Payload command, SpeculativeState.Decided decided) {
+        Replication r = step.replication();
+        return refusal(
+                step, () -> r.ahead().orElseThrow().growth(command, decided, r.log().format()));
+    }
+
+    /** Like {@code refusal}, but a command that its session has sent before is let through. */
+    Optional<Rejection> rejection(LeaderStep step, Propose m, SpeculativeState.Decided decided) {
+        Optional<String> refusal = refusal(step, m.payload(), decided);
+        if (refusal.isEmpty()) return Optional.empty();
+        SpeculativeState before = step.replication().ahead().orElseThrow();
+        Log log = step.replication().log();
+        Optional<Rejection> full = refusal.map(Rejection.Overloaded::ofFull);
+        SpeculativeState.Seen seen = m.session().flatMap(before::seen).orElse(null);
+        if (seen == null) return full;
+        if (rules.passesAsRetry(seen.answered())) return Optional.empty();
+        // The local replica is so far behind that a search of the log would stall the leader.
+        if (seen.upTo().isBefore(log.base().index())
+                || log.lastId().index().minus(seen.upTo()) > step.settings().pendingEntriesMax()) {
+            return Optional.of(new Rejection.Overloaded(step.settings().heartbeatMillis()));
+        }
+        boolean logged = contains(log, seen.upTo(), m.session().get());
+        return rules.passesAsRetry(logged) ? Optional.empty() : full;
+    }
+
+    private static boolean contains(Log log, Index after, InSession command) {
+        for (Entry entry : log.range(after.next(), log.lastId().index())) {
+            if (entry.content() instanceof Content.Command c
+                    && c.session().isPresent()
+                    && c.session().get().sequence() == command.sequence()
+                    && c.session().get().session().equals(command.session())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String reason(GroupHeap heap, Growth growth) {
+        HeapReading reading = heap.reading();
+        String figures =
+                (heap.replica() + " is full: it has used " + reading.percent() + " % of its heap")
+                        + (" (" + reading.liveBytes() / MIB + " of ")
+                        + (reading.maxBytes() / MIB + " MiB)");
+        return growth == Growth.UNKNOWN
+                ? figures
+                        + ", and this command may add data. Delete data, or give the node more heap"
+                        + " (-Xmx). If the command adds nothing, say so in the state machine's"
+                        + " mayGrow"
+                : figures
+                        + ", so the group takes no more data. Delete data, or give the node more"
+                        + " heap (-Xmx)";
+    }
+}
