@@ -1,8 +1,10 @@
 package io.ringfence.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.NodeHttp;
 import io.ringfence.internal.client.Nodes;
+import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,13 +23,13 @@ final class Discovery {
     /** The suffix that selects a group in the address of a node that hosts several. */
     private static final Pattern GROUP = Pattern.compile("/groups/[^/]+$");
 
-    private final Transport transport;
+    private final NodeHttp http;
     private final Nodes nodes;
     private final boolean enabled;
     private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
 
-    Discovery(Transport transport, Nodes nodes, boolean enabled) {
-        this.transport = transport;
+    Discovery(NodeHttp http, Nodes nodes, boolean enabled) {
+        this.http = http;
         this.nodes = nodes;
         this.enabled = enabled;
     }
@@ -43,12 +45,13 @@ final class Discovery {
         thread.start();
     }
 
-    /** If the request fails, the client keeps its known nodes. */
     private void fetch(URI node) {
-        Outcome<HttpResponse> response =
-                transport.exchange(node, Request.read("/v1/cluster"), TIMEOUT);
-        if (response instanceof Outcome.Done<HttpResponse> done) {
-            learn(node, new Response(done.result()).json());
+        try {
+            learn(
+                    node,
+                    new Response(http.send(node, HttpRequest.get("/v1/cluster"), TIMEOUT)).json());
+        } catch (IOException e) {
+            // The client keeps its known nodes until the next refresh.
         }
     }
 

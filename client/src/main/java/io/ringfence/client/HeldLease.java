@@ -1,5 +1,6 @@
 package io.ringfence.client;
 
+import io.ringfence.internal.client.Deadline;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;

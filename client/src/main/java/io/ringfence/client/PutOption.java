@@ -1,5 +1,7 @@
 package io.ringfence.client;
 
+import io.ringfence.internal.client.Request;
+
 /** A condition for a write. */
 public final class PutOption {
     private final String header;
@@ -27,7 +29,7 @@ public final class PutOption {
      * removed when the lease expires, is released, or is acquired again.
      */
     public static PutOption underLease(String lease, EntryId token) {
-        return new PutOption("", "", "lease=" + Request.escaped(lease) + "&token=" + token);
+        return new PutOption("", "", "lease=" + Utf8.escaped(lease) + "&token=" + token);
     }
 
     Request applyTo(Request request) {

@@ -1,7 +1,9 @@
 package io.ringfence.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.internal.client.Request;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +47,7 @@ public class Registry {
 
     /** Reads a key; empty when there is none. */
     public Outcome<Optional<KeyValue>> get(String key) {
-        return send(Request.read(KEYS + Request.escaped(key)))
+        return send(Request.read(KEYS + Utf8.escaped(key)))
                 .map(
                         response ->
                                 response.isMissing()
@@ -62,7 +64,7 @@ public class Registry {
      *     Rejected(ConditionFailed)} if a condition does not hold
      */
     public Outcome<EntryId> put(String key, byte[] value, PutOption... options) {
-        Request request = Request.write("PUT", KEYS + Request.escaped(key), value.clone());
+        Request request = Request.write("PUT", KEYS + Utf8.escaped(key), value.clone());
         for (PutOption option : options) request = option.applyTo(request);
         return send(request).map(Response::at);
     }
@@ -74,12 +76,12 @@ public class Registry {
 
     /** Deletes a key. The result is false if it did not exist. */
     public Outcome<Boolean> delete(String key) {
-        return delete(Request.write("DELETE", KEYS + Request.escaped(key), new byte[0]));
+        return delete(Request.write("DELETE", KEYS + Utf8.escaped(key), new byte[0]));
     }
 
     /** Deletes a key if it has that version. */
     public Outcome<Boolean> delete(String key, long version) {
-        Request request = Request.write("DELETE", KEYS + Request.escaped(key), new byte[0]);
+        Request request = Request.write("DELETE", KEYS + Utf8.escaped(key), new byte[0]);
         return delete(request.withHeader("If-Match", "\"" + version + "\""));
     }
 
@@ -94,7 +96,7 @@ public class Registry {
 
     /** Lists the next 1,000 keys after the given key. */
     public Outcome<Listing> list(String prefix, String after) {
-        String query = "?prefix=" + Request.escaped(prefix) + "&after=" + Request.escaped(after);
+        String query = "?prefix=" + Utf8.escaped(prefix) + "&after=" + Utf8.escaped(after);
         return send(Request.read("/v1/registry" + query + "&limit=" + LISTING))
                 .map(response -> listing(response.json()));
     }
@@ -151,7 +153,7 @@ public class Registry {
      * @param ttl the TTL: a millisecond to a day
      */
     public Outcome<Lease> acquire(String name, String holder, Duration ttl) {
-        ObjectNode body = Response.JSON.createObjectNode();
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.put("holder", holder).put("ttlMillis", ttl.toMillis());
         return send(lease("POST", name, body))
                 .map(response -> lease(name, holder, response.json()));
@@ -172,7 +174,7 @@ public class Registry {
      */
     public Outcome<Boolean> release(Lease lease) {
         Request request = lease("DELETE", lease.name(), token(lease)).asRepeatable();
-        Outcome<Response> outcome = Uninterruptible.send(sender, request, timeout);
+        Outcome<Response> outcome = Uninterruptible.get(() -> send(request));
         boolean fenced =
                 outcome instanceof Outcome.Rejected<Response> o
                         && o.rejection() instanceof Rejection.Fenced;
@@ -181,7 +183,7 @@ public class Registry {
 
     /** Returns the current holder of a lease, or empty if the lease is free. */
     public Outcome<Optional<Lease>> holder(String name) {
-        return send(Request.read("/v1/leases?limit=1&prefix=" + Request.escaped(name)))
+        return send(Request.read("/v1/leases?limit=1&prefix=" + Utf8.escaped(name)))
                 .map(response -> response.json().path("items").path(0))
                 .map(
                         item ->
@@ -193,11 +195,11 @@ public class Registry {
 
     private static Request lease(String method, String name, ObjectNode body) {
         byte[] bytes = Utf8.bytes(body.toString());
-        return Request.write(method, "/v1/leases/" + Request.escaped(name), bytes);
+        return Request.write(method, "/v1/leases/" + Utf8.escaped(name), bytes);
     }
 
     private static ObjectNode token(Lease lease) {
-        ObjectNode body = Response.JSON.createObjectNode();
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.putObject("token")
                 .put("epoch", lease.token().epoch())
                 .put("index", lease.token().index());
@@ -228,6 +230,6 @@ public class Registry {
     }
 
     private Outcome<Response> send(Request request) {
-        return sender.send(request, timeout);
+        return Response.outcome(sender.send(request, timeout));
     }
 }

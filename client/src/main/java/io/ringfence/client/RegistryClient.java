@@ -1,6 +1,10 @@
 package io.ringfence.client;
 
+import io.ringfence.internal.client.NodeHttp;
 import io.ringfence.internal.client.Nodes;
+import io.ringfence.internal.client.Request;
+import io.ringfence.internal.client.Requester;
+import io.ringfence.internal.client.SessionSender;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -24,17 +28,16 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class RegistryClient extends Registry implements AutoCloseable {
     private static final Duration TTL_MIN = Duration.ofMillis(100);
 
-    private final Transport transport;
+    private final NodeHttp http;
     private final Nodes nodes;
     private final Requester requester;
 
     /** The resources that are closed with the client, each with its close action. */
     private final Map<Object, Runnable> open = new ConcurrentHashMap<>();
 
-    private RegistryClient(
-            Transport transport, Nodes nodes, Requester requester, Duration timeout) {
-        super(requester, timeout);
-        this.transport = transport;
+    private RegistryClient(NodeHttp http, Nodes nodes, Requester requester, Duration timeout) {
+        super(requester::send, timeout);
+        this.http = http;
         this.nodes = nodes;
         this.requester = requester;
     }
@@ -50,11 +53,12 @@ public final class RegistryClient extends Registry implements AutoCloseable {
 
     /** Creates a client with a token, TLS, or another timeout. */
     public static RegistryClient connect(ClientSettings settings) {
-        Transport transport = new Transport(settings);
+        NodeHttp http = new NodeHttp(settings.tls(), settings.token());
         Nodes nodes = new Nodes(settings.nodes());
-        Discovery discovery = new Discovery(transport, nodes, settings.discovery());
-        Requester requester = new Requester(transport, nodes, discovery);
-        return new RegistryClient(transport, nodes, requester, settings.timeout());
+        Discovery discovery = new Discovery(http, nodes, settings.discovery());
+        Requester requester =
+                new Requester(http, nodes, Requester.Caller.APPLICATION, discovery::refreshIfDue);
+        return new RegistryClient(http, nodes, requester, settings.timeout());
     }
 
     /** Returns the addresses of the nodes that the client has discovered so far. */
@@ -78,8 +82,8 @@ public final class RegistryClient extends Registry implements AutoCloseable {
     }
 
     private Outcome<EntryId> lastEntry(String prefix) {
-        String path = "/v1/registry?limit=1&prefix=" + Request.escaped(prefix);
-        return requester.send(Request.read(path), timeout()).map(Response::at);
+        String path = "/v1/registry?limit=1&prefix=" + Utf8.escaped(prefix);
+        return Response.outcome(requester.send(Request.read(path), timeout())).map(Response::at);
     }
 
     /**
@@ -88,7 +92,7 @@ public final class RegistryClient extends Registry implements AutoCloseable {
      * watch connects when it is first read.
      */
     public Watch watch(String prefix, long from) {
-        Watch watch = new Watch(transport, nodes, prefix, from, open::remove);
+        Watch watch = new Watch(http, nodes, prefix, from, open::remove);
         open.put(watch, watch::close);
         return watch;
     }
@@ -124,6 +128,6 @@ public final class RegistryClient extends Registry implements AutoCloseable {
     public void close() {
         open.values().forEach(Runnable::run);
         requester.close();
-        transport.close();
+        http.close();
     }
 }

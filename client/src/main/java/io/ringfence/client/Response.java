@@ -1,28 +1,22 @@
 package io.ringfence.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.ringfence.internal.client.HttpResponse;
-import java.io.IOException;
+import io.ringfence.internal.client.JsonTrees;
+import io.ringfence.internal.client.Result;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A node's response. */
 record Response(HttpResponse http) {
-    static final ObjectMapper JSON = new ObjectMapper();
-
+    private static final Duration SESSION_RETRY = Duration.ofMillis(50);
     private static final int NOT_FOUND = 404;
     private static final Duration FULL_RETRY = Duration.ofSeconds(1);
 
     /** The body as JSON; a {@code MissingNode} if it is not valid JSON. */
     JsonNode json() {
-        try {
-            return JSON.readTree(body());
-        } catch (IOException e) {
-            return MissingNode.getInstance();
-        }
+        return JsonTrees.readOrMissing(body());
     }
 
     byte[] body() {
@@ -48,23 +42,31 @@ record Response(HttpResponse http) {
         return new EntryId(json.path("epoch").asLong(), json.path("index").asLong());
     }
 
-    /** The outcome that the node reports. */
-    Outcome<Response> outcome() {
-        if (http.status() / 100 == 2) return new Outcome.Done<>(this);
+    /** Translates the requester's result into the client's API. */
+    static Outcome<Response> outcome(Result result) {
+        Optional<Response> response = result.response().map(Response::new);
+        String reason = result.reason();
+        return switch (result.kind()) {
+            case DONE -> new Outcome.Done<>(response.orElseThrow());
+            case UNKNOWN -> new Outcome.Unknown<>(reason);
+            case UNAVAILABLE -> new Outcome.Rejected<>(new Rejection.NotServing(reason));
+            case OVERLOADED, REJECTED ->
+                    new Outcome.Rejected<>(
+                            response.map(each -> each.rejection(reason))
+                                    .orElseGet(() -> ownRejection(result)));
+        };
+    }
+
+    /** The client has rejected the request without sending it. */
+    private static Rejection ownRejection(Result result) {
+        return result.kind() == Result.Kind.OVERLOADED
+                ? new Rejection.Overloaded(result.reason(), SESSION_RETRY)
+                : new Rejection.BadRequest(result.reason());
+    }
+
+    private Rejection rejection(String reason) {
         JsonNode problem = json();
         String outcome = problem.path("outcome").asText();
-        String reason = problem.path("detail").asText("HTTP status " + http.status());
-        if (outcome.isEmpty() || outcome.equals("unknown")) return new Outcome.Unknown<>(reason);
-        if (isMissing() && isRead()) return new Outcome.Done<>(this);
-        return new Outcome.Rejected<>(rejection(outcome, reason, problem));
-    }
-
-    /** Distinguishes a 404 for a missing key from a 404 for an unknown route. */
-    private boolean isRead() {
-        return http.header("Ringfence-Index").isPresent();
-    }
-
-    private Rejection rejection(String outcome, String reason, JsonNode problem) {
         if (outcome.equals("held")) {
             String holder = problem.path("holder").asText();
             return new Rejection.Held(reason, holder, millis(problem, "expiresInMillis"));
@@ -85,7 +87,6 @@ record Response(HttpResponse http) {
             case 412 -> new Rejection.ConditionFailed(reason, version(problem));
             case 413 -> new Rejection.TooLarge(reason);
             case 429 -> new Rejection.Overloaded(reason, millis(problem, "retryAfterMillis"));
-            case 503 -> new Rejection.NotServing(reason);
             case 507 -> new Rejection.Overloaded(reason, FULL_RETRY, true);
             default -> new Rejection.BadRequest(reason);
         };

@@ -1,5 +1,6 @@
 package io.ringfence.client;
 
+import io.ringfence.internal.client.SessionSender;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -20,7 +21,7 @@ public final class Session extends Registry implements AutoCloseable {
     private final Consumer<Object> onClose;
 
     Session(SessionSender sender, Duration timeout, Consumer<Object> onClose) {
-        super(sender, timeout);
+        super(sender::send, timeout);
         this.sender = sender;
         this.onClose = onClose;
     }
@@ -31,7 +32,7 @@ public final class Session extends Registry implements AutoCloseable {
      */
     @Override
     public void close() {
-        sender.close(CLOSING);
+        Uninterruptible.run(() -> sender.close(CLOSING));
         onClose.accept(this);
     }
 }

@@ -1,6 +1,7 @@
 package io.ringfence.client;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -41,7 +42,7 @@ public final class Transaction {
     }
 
     byte[] json() {
-        ObjectNode body = Response.JSON.createObjectNode();
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
         each(body.putArray("if"), checks, (check, json) -> check.write(json));
         each(body.putArray("then"), then, (operation, json) -> operation.write(json));
         each(body.putArray("else"), otherwise, (operation, json) -> operation.write(json));

@@ -1,7 +1,7 @@
 package io.ringfence.client;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Sends requests that release a resource. An interrupted thread is about to exit, but must still
@@ -11,10 +11,12 @@ import java.util.concurrent.CompletableFuture;
 final class Uninterruptible {
     private Uninterruptible() {}
 
-    static Outcome<Response> send(Sender sender, Request request, Duration within) {
-        return CompletableFuture.supplyAsync(
-                        () -> sender.send(request, within), Uninterruptible::runInNewThread)
-                .join();
+    static <T> T get(Supplier<T> request) {
+        return CompletableFuture.supplyAsync(request, Uninterruptible::runInNewThread).join();
+    }
+
+    static void run(Runnable request) {
+        CompletableFuture.runAsync(request, Uninterruptible::runInNewThread).join();
     }
 
     /** No other code has a reference to this thread, so it cannot be interrupted. */

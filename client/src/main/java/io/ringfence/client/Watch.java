@@ -2,10 +2,15 @@ package io.ringfence.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.internal.client.ChangeStream;
+import io.ringfence.internal.client.Deadline;
 import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.JsonTrees;
+import io.ringfence.internal.client.NodeHttp;
 import io.ringfence.internal.client.Nodes;
+import io.ringfence.internal.client.Result;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,12 +28,12 @@ public final class Watch implements AutoCloseable {
     private final ChangeStream changes;
     private final Consumer<Object> onClose;
 
-    Watch(Transport transport, Nodes nodes, String prefix, long from, Consumer<Object> onClose) {
+    Watch(NodeHttp http, Nodes nodes, String prefix, long from, Consumer<Object> onClose) {
         this.changes =
                 new ChangeStream(
-                        transport.http(),
+                        http,
                         nodes,
-                        HttpRequest.get("/v1/watch?prefix=" + Request.escaped(prefix)),
+                        HttpRequest.get("/v1/watch?prefix=" + Utf8.escaped(prefix)),
                         OptionalLong.of(from),
                         (node, reason, problem) -> {});
         this.onClose = onClose;
@@ -47,7 +52,7 @@ public final class Watch implements AutoCloseable {
             if (next.isEmpty() && changes.isClosed()) return new Outcome.Rejected<>(CLOSED);
             return new Outcome.Done<>(next.stream().map(Watch::change).toList());
         } catch (ChangeStream.Rejected e) {
-            return new Response(e.response()).outcome().map(none -> List.of());
+            return Response.outcome(Result.of(e.response())).map(none -> List.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new Outcome.Unknown<>("the thread was interrupted");
@@ -56,7 +61,7 @@ public final class Watch implements AutoCloseable {
 
     private static Change change(String data) {
         try {
-            JsonNode json = Response.JSON.readTree(data);
+            JsonNode json = JsonTrees.read(data.getBytes(StandardCharsets.UTF_8));
             String key = json.path("key").asText();
             Optional<KeyValue> value =
                     json.path("change").asText().equals("put")

@@ -11,7 +11,7 @@ class Utf8Test {
 
     @Test
     void aLoneSurrogateIsRejectedInKeysAndValues() {
-        assertThatThrownBy(() -> Request.escaped(HALF))
+        assertThatThrownBy(() -> Utf8.escaped(HALF))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("half of a surrogate pair");
         assertThatThrownBy(() -> Operation.put("k", HALF))
@@ -24,6 +24,6 @@ class Utf8Test {
     void validTextIsEncodedUnchanged() {
         String text = "caf\u00e9 \ud83d\ude00 \ufffd ?";
         assertThat(Utf8.bytes(text)).isEqualTo(text.getBytes(StandardCharsets.UTF_8));
-        assertThat(Request.escaped("\ud83d\ude00")).isEqualTo("%F0%9F%98%80");
+        assertThat(Utf8.escaped("\ud83d\ude00")).isEqualTo("%F0%9F%98%80");
     }
 }

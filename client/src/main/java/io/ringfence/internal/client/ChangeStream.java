@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The changes of a watch, each once and in order. When a node fails, the stream resumes at the next
- * one. Only one thread may read it, but any thread may close it.
+ * The changes of a watch, each once and in order. When a node fails or hangs, the stream resumes at
+ * the next one. Only one thread may read it, but any thread may close it.
  */
 public final class ChangeStream implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -22,6 +22,14 @@ public final class ChangeStream implements AutoCloseable {
 
     /** The maximum connect timeout, because a paused node never responds. */
     private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofSeconds(5);
+
+    /** After this long without a sign of life, the stream pings its node. */
+    private static final Duration SILENCE = Duration.ofSeconds(3);
+
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The unanswered pings in a row after which a node counts as hung. */
+    private static final int PINGS_MAX = 2;
 
     /** Transient statuses: the node is unavailable or overloaded, and may recover. */
     private static final Set<Integer> TRANSIENT_STATUSES = Set.of(429, 500, 503, 504);
@@ -55,6 +63,7 @@ public final class ChangeStream implements AutoCloseable {
     private volatile Optional<Open> open = Optional.empty();
     private volatile boolean closed;
     private boolean started;
+    private int unansweredPings;
 
     /**
      * @param request the request to {@code /v1/watch}, without a position
@@ -112,8 +121,10 @@ public final class ChangeStream implements AutoCloseable {
 
     private List<String> read(Open from, long endNanos) throws InterruptedException {
         while (true) {
-            Optional<Event> next = from.events().next(left(endNanos));
-            if (next.isEmpty() && !from.events().isOver()) return List.of();
+            Duration left = left(endNanos);
+            Optional<Event> next =
+                    from.events().next(left.compareTo(PING_TIMEOUT) < 0 ? left : PING_TIMEOUT);
+            if (next.isEmpty() && !from.events().isOver() && !isHung(from)) return List.of();
             if (next.isEmpty() || next.get().type().equals("end")) {
                 from.events().close();
                 open = Optional.empty();
@@ -125,6 +136,21 @@ public final class ChangeStream implements AutoCloseable {
             }
             next.get().id().ifPresent(id -> position = OptionalLong.of(id + 1));
             if (!next.get().data().isEmpty()) return next.get().data();
+        }
+    }
+
+    /** A hung node keeps its connections open, and its heartbeats are many seconds apart. */
+    private boolean isHung(Open at) {
+        boolean suspect =
+                nodes.all().size() > 1
+                        && at.events().isSilentFor(SILENCE)
+                        && !http.hasResponded(at.node(), SILENCE);
+        try {
+            if (suspect) http.ping(at.node(), PING_TIMEOUT);
+            unansweredPings = 0;
+            return false;
+        } catch (IOException e) {
+            return ++unansweredPings % PINGS_MAX == 0;
         }
     }
 

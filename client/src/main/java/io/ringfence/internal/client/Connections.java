@@ -38,15 +38,21 @@ import org.apache.hc.core5.util.Timeout;
 public final class Connections implements AutoCloseable {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 
+    /** An idle connection is closed within twice this time, before a node would close it. */
+    private static final Duration IDLE_MAX = Duration.ofSeconds(30);
+
     private final CloseableHttpClient client;
+    private final IdleConnections idle;
 
     /** {@code tls} is used for https addresses; empty for the JVM's default. */
     public Connections(Optional<SSLContext> tls) {
-        this(tls, SystemDefaultDnsResolver.INSTANCE);
+        this(tls, SystemDefaultDnsResolver.INSTANCE, IDLE_MAX);
     }
 
-    Connections(Optional<SSLContext> tls, DnsResolver names) {
-        this.client = HttpClients.create(tls, names, new Executor());
+    Connections(Optional<SSLContext> tls, DnsResolver names, Duration idleMax) {
+        var pool = HttpClients.pool(tls, names);
+        this.client = HttpClients.create(pool, new Executor());
+        this.idle = new IdleConnections(pool, idleMax);
     }
 
     /** One request, and how far it got. */
@@ -128,6 +134,7 @@ public final class Connections implements AutoCloseable {
             throw failure(e, attempt, inTime.isCompletedExceptionally());
         } finally {
             inTime.complete(null);
+            idle.closeLater();
         }
     }
 

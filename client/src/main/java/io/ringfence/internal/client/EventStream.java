@@ -59,6 +59,11 @@ public final class EventStream implements AutoCloseable {
         return over;
     }
 
+    /** Whether nothing has arrived for that long, not even a heartbeat. */
+    boolean isSilentFor(Duration time) {
+        return System.nanoTime() - readNanos >= time.toNanos();
+    }
+
     /** Keeps a partial line on timeout. */
     private Optional<String> line(long untilNanos) {
         long idleDeadlineNanos = readNanos + IDLE_TIMEOUT.toNanos();

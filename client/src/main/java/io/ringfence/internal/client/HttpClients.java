@@ -24,8 +24,7 @@ final class HttpClients {
     private HttpClients() {}
 
     /** {@code tls} is used for https addresses; empty for the JVM's default. */
-    static CloseableHttpClient create(
-            Optional<SSLContext> tls, DnsResolver names, HttpRequestExecutor executor) {
+    static PoolingHttpClientConnectionManager pool(Optional<SSLContext> tls, DnsResolver names) {
         var operator =
                 new DefaultHttpClientConnectionOperator(
                         proxy -> SocketChannel.open().socket(),
@@ -45,6 +44,11 @@ final class HttpClients {
                 ConnectionConfig.custom()
                         .setValidateAfterInactivity(TimeValue.ZERO_MILLISECONDS)
                         .build());
+        return pool;
+    }
+
+    static CloseableHttpClient create(
+            PoolingHttpClientConnectionManager pool, HttpRequestExecutor executor) {
         return HttpClientBuilder.create()
                 .setConnectionManager(pool)
                 .setRequestExecutor(executor)

@@ -28,13 +28,15 @@ public final class NodeHttp implements AutoCloseable {
     /** The statuses with which an earlier release or a proxy rejects a method override. */
     private static final Set<Integer> NO_OVERRIDE = Set.of(400, 403, 405);
 
+    private static final HttpRequest PING = HttpRequest.get("/health/alive");
+
     private static final long OVERRIDE_AGAIN_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final Connections connections;
     private final Optional<String> token;
 
-    /** The addresses that have sent a response. */
-    private final Set<URI> responded = ConcurrentHashMap.newKeySet();
+    /** The addresses that have sent a response, and when they last did. */
+    private final Map<URI, Long> responded = new ConcurrentHashMap<>();
 
     /** The addresses that rejected the override, and when. They get plain PUT and DELETE. */
     private final Map<URI, Long> withoutOverride = new ConcurrentHashMap<>();
@@ -75,6 +77,20 @@ public final class NodeHttp implements AutoCloseable {
         if (isFromNode(stream.head())) return stream;
         stream.close();
         throw new ForeignResponse(node, stream.head());
+    }
+
+    /**
+     * Returns if the node, or a proxy in front of it, responds at all. Connecting is not enough,
+     * because a hung process accepts connections.
+     */
+    void ping(URI node, Duration within) throws IOException {
+        exchange(node, () -> connections.send(node, prepared(PING), within));
+    }
+
+    /** Whether the node has responded to any request within that time. */
+    boolean hasResponded(URI node, Duration within) {
+        Long last = responded.get(node);
+        return last != null && System.nanoTime() - last < within.toNanos();
     }
 
     /** Says why a request has failed, and what may help. */
@@ -120,12 +136,12 @@ public final class NodeHttp implements AutoCloseable {
     private <T> T exchange(URI node, Exchange<T> exchange) throws IOException {
         try {
             T response = exchange.run();
-            responded.add(node);
+            responded.put(node, System.nanoTime());
             return response;
         } catch (NotSent | SocketTimeoutException e) {
             throw e;
         } catch (IOException e) {
-            boolean unproven = node.getScheme().equals("http") && !responded.contains(node);
+            boolean unproven = node.getScheme().equals("http") && !responded.containsKey(node);
             if (!unproven || Thread.currentThread().isInterrupted()) throw e;
             if (!TlsProbe.speaksTls(node)) throw e;
             String reason = "the port requires TLS, use https://";

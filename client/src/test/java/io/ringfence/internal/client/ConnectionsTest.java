@@ -152,7 +152,7 @@ class ConnectionsTest {
                         };
                     }
                 };
-        try (Connections named = new Connections(Optional.empty(), twoAddresses)) {
+        try (Connections named = new Connections(Optional.empty(), twoAddresses, LONG)) {
             URI node = URI.create("http://node.invalid:" + server.getLocalPort());
             assertThat(named.send(node, HttpRequest.get("/"), LONG).text()).isEqualTo("1");
         }

@@ -11,6 +11,7 @@ import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.internal.client.HttpStream;
+import io.ringfence.internal.client.Result;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.EntryId;
@@ -77,14 +78,15 @@ public final class BackupCommand extends ClientCommand {
     /** Requests a snapshot, and returns its index. A retry is harmless. */
     private long requestSnapshot() throws InterruptedException {
         long startNanos = System.nanoTime();
+        HttpRequest request = client().request("/v1/snapshot").as("POST");
         while (true) {
-            HttpResponse response =
-                    client().sendUnchecked(client().request("/v1/snapshot").as("POST"));
+            Result result = client().exchange(request);
             boolean late = System.nanoTime() - startNanos > REQUEST_TIMEOUT_NANOS;
-            if (late || !RETRYABLE.contains(response.status())) {
-                return Json.of(client().requireOk(response)).path("index").asLong();
+            if (late || result.response().filter(r -> RETRYABLE.contains(r.status())).isEmpty()) {
+                HttpResponse response = client().requireServed(request, result);
+                return Json.of(NodeCalls.requireOk(response)).path("index").asLong();
             }
-            console.err().println(NodeCalls.detail(response) + "; trying again");
+            console.err().println(result.reason() + "; trying again");
             TimeUnit.SECONDS.sleep(1);
         }
     }

@@ -121,7 +121,10 @@ public final class GroupCommands {
         public Integer call() {
             CommandFailure.requireBetween("--count", count, 1, TimestampCommand.COUNT_MAX);
             JsonNode taken =
-                    sendForJson(client().request("/v1/timestamps?count=" + count).as("POST"));
+                    Json.of(
+                            client().sendRepeatable(
+                                            client().request("/v1/timestamps?count=" + count)
+                                                    .as("POST")));
             return printResult(taken, taken.path("first").asText());
         }
     }

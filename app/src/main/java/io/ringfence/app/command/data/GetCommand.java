@@ -5,6 +5,7 @@ import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
@@ -101,7 +102,7 @@ public final class GetCommand extends ClientCommand {
                 client().sendAllUnchecked(keys.stream().map(this::read).toList());
         for (int i = 0; i < keys.size(); i++) {
             if (KeyCommands.isGone(values.get(i))) continue;
-            HttpResponse value = client().requireOk(values.get(i));
+            HttpResponse value = NodeCalls.requireOk(values.get(i));
             if (options.json) {
                 console.out().println(Json.text(json(keys.get(i), value)));
                 continue;

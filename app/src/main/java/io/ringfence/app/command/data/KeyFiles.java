@@ -8,6 +8,7 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.http.StrictJson;
 import io.ringfence.http.Utf8;
 import io.ringfence.internal.client.HttpResponse;
@@ -63,7 +64,7 @@ public final class KeyFiles {
                 console.out()
                         .println(
                                 Json.text(
-                                        Json.putValue(line, client().requireOk(response).body())));
+                                        Json.putValue(line, NodeCalls.requireOk(response).body())));
             }
             return console.isUnread();
         }
@@ -91,9 +92,11 @@ public final class KeyFiles {
 
         @Override
         public Integer call() {
-            keys = new KeyWriter(client());
+            KeyWriter writer = new KeyWriter(client());
+            keys = writer;
             BufferedReader lines = lines();
-            try (lines) {
+            try (lines;
+                    writer) {
                 store(lines);
             } catch (IOException e) {
                 throw failure(Input.unreadable(file, e));

@@ -14,13 +14,14 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Writes and deletes many keys, with one transaction per batch. */
-final class KeyWriter {
+final class KeyWriter implements AutoCloseable {
     private static final int BATCH_KEYS = 100;
 
     /** Well below a group's limit for one command. */
     private static final int BATCH_BYTES = 64 << 10;
 
     private final NodeCalls client;
+    private final NodeCalls.Writes writes;
     private final Map<String, byte[]> batch = new LinkedHashMap<>();
     private int batchBytes;
     private long added;
@@ -28,6 +29,7 @@ final class KeyWriter {
 
     KeyWriter(NodeCalls client) {
         this.client = client;
+        this.writes = client.writes();
     }
 
     /**
@@ -48,8 +50,10 @@ final class KeyWriter {
         ObjectNode all = Json.object();
         ArrayNode puts = all.putArray("then");
         batch.forEach((key, value) -> puts.addObject().put("put", key).put("valueBase64", value));
-        if (tryTransaction(client, all).isEmpty()) {
-            batch.forEach((key, value) -> client.send(client.put(key, value)));
+        if (tryTransaction(all).isEmpty()) {
+            batch.forEach(
+                    (key, value) ->
+                            NodeCalls.requireOk(writes.sendUnchecked(client.put(key, value))));
         }
         batch.clear();
         batchBytes = 0;
@@ -63,39 +67,47 @@ final class KeyWriter {
 
     /** Deletes all keys with a prefix, and counts those that existed in {@code deleted}. */
     static void deleteAll(NodeCalls client, String prefix, AtomicLong deleted) {
-        KeyCommands.forPages(
-                client,
-                prefix,
-                "",
-                keys -> {
-                    deleted.addAndGet(delete(client, keys));
-                    return false;
-                });
+        try (KeyWriter writer = new KeyWriter(client)) {
+            KeyCommands.forPages(
+                    client,
+                    prefix,
+                    "",
+                    keys -> {
+                        deleted.addAndGet(writer.delete(keys));
+                        return false;
+                    });
+        }
     }
 
-    private static long delete(NodeCalls client, List<String> keys) {
+    private long delete(List<String> keys) {
         ObjectNode all = Json.object();
         ArrayNode deletes = all.putArray("then");
         for (String key : keys) deletes.addObject().put("delete", key);
-        Optional<JsonNode> results = tryTransaction(client, all);
+        Optional<JsonNode> results = tryTransaction(all);
         long found = 0;
         if (results.isPresent()) {
             for (JsonNode each : results.get()) if (each.path("found").asBoolean()) found++;
             return found;
         }
         for (String key : keys) {
-            HttpResponse response = client.sendUnchecked(client.key(key).as("DELETE"));
+            HttpResponse response = writes.sendUnchecked(client.key(key).as("DELETE"));
             if (KeyCommands.isGone(response)) continue;
-            client.requireOk(response);
+            NodeCalls.requireOk(response);
             found++;
         }
         return found;
     }
 
-    /** Empty if the transaction fails, possibly because of one key or the size of the batch. */
-    private static Optional<JsonNode> tryTransaction(NodeCalls client, ObjectNode transaction) {
+    /** Empty if the transaction is rejected, possibly because of one key or the batch's size. */
+    private Optional<JsonNode> tryTransaction(ObjectNode transaction) {
         HttpResponse response =
-                client.sendUnchecked(client.json("POST", "/v1/transactions", transaction));
+                writes.sendUnchecked(client.json("POST", "/v1/transactions", transaction));
         return response.isOk() ? Optional.of(Json.of(response).path("results")) : Optional.empty();
+    }
+
+    /** Keys that were not flushed are not written. */
+    @Override
+    public void close() {
+        writes.close();
     }
 }

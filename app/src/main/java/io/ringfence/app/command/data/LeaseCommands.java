@@ -9,6 +9,8 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
+import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.machines.LeaseCommand;
 import io.ringfence.machines.ListLeases;
 import java.time.Duration;
@@ -137,8 +139,12 @@ public final class LeaseCommands {
             return body;
         }
 
-        final int send(String method, String below, ObjectNode body) {
-            return printLease(name, sendForJson(client().json(method, path(name) + below, body)));
+        final HttpRequest request(String method, String below, ObjectNode body) {
+            return client().json(method, path(name) + below, body);
+        }
+
+        final int print(HttpResponse response) {
+            return printLease(name, Json.of(response));
         }
     }
 
@@ -160,7 +166,7 @@ public final class LeaseCommands {
         public Integer call() {
             ObjectNode body = tokenBody();
             if (ttl != null) body.put("ttlMillis", ttlMillis(ttl));
-            return send("PUT", "", body);
+            return print(client().sendRepeatable(request("PUT", "", body)));
         }
     }
 
@@ -173,7 +179,7 @@ public final class LeaseCommands {
     public static final class Release extends WithToken {
         @Override
         public Integer call() {
-            return send("DELETE", "", tokenBody());
+            return print(client().send(request("DELETE", "", tokenBody())));
         }
     }
 
@@ -187,7 +193,7 @@ public final class LeaseCommands {
     public static final class Check extends WithToken {
         @Override
         public Integer call() {
-            return send("POST", "/check", tokenBody());
+            return print(client().sendRepeatable(request("POST", "/check", tokenBody())));
         }
     }
 

@@ -1,12 +1,10 @@
 package io.ringfence.app.command.data;
 
 import io.ringfence.app.command.support.CommandFailure;
-import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
-import io.ringfence.internal.client.NotSent;
-import java.io.IOException;
+import io.ringfence.internal.client.Result;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -118,13 +116,14 @@ final class Load {
      * @throws CommandFailure when a key cannot be written
      */
     void fill(LongConsumer written) {
-        KeyWriter writer = new KeyWriter(client);
-        for (int key = 0; key < shape.keys() && !stopping; key++) {
-            writer.put(prefix + key, value);
+        try (KeyWriter writer = new KeyWriter(client)) {
+            for (int key = 0; key < shape.keys() && !stopping; key++) {
+                writer.put(prefix + key, value);
+                written.accept(writer.written());
+            }
+            writer.flush();
             written.accept(writer.written());
         }
-        writer.flush();
-        written.accept(writer.written());
     }
 
     void start() {
@@ -204,19 +203,13 @@ final class Load {
         String key = prefix + counts.started.getAndIncrement() % shape.keys();
         HttpRequest request = read ? reading.apply(key) : client.put(key, value);
         long startNanos = System.nanoTime();
-        try {
-            HttpResponse response = client.exchange(request);
-            if (response.isOk()) {
-                long took = System.nanoTime() - startNanos;
-                counts.micros.recordValue(TimeUnit.NANOSECONDS.toMicros(took));
-                return true;
-            }
-            boolean rejected =
-                    Json.problem(response.body()).path("outcome").asText().equals("rejected");
-            (rejected ? counts.rejected : counts.unknown).incrementAndGet();
-        } catch (IOException e) {
-            (e instanceof NotSent ? counts.rejected : counts.unknown).incrementAndGet();
+        Result result = client.exchange(request);
+        if (result.response().filter(HttpResponse::isOk).isPresent()) {
+            long took = System.nanoTime() - startNanos;
+            counts.micros.recordValue(TimeUnit.NANOSECONDS.toMicros(took));
+            return true;
         }
+        (result.kind() == Result.Kind.UNKNOWN ? counts.unknown : counts.rejected).incrementAndGet();
         return false;
     }
 }

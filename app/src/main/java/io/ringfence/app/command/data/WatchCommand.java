@@ -77,7 +77,7 @@ public final class WatchCommand extends ClientCommand {
                 calls.watch(
                         prefix,
                         from == null ? OptionalLong.empty() : OptionalLong.of(from),
-                        (node, reason, problem) -> onNodeFailed(reason, problem));
+                        this::onNodeFailed);
         try (ChangeStream stream = changes) {
             while (!console.isUnread()) {
                 for (String change :
@@ -92,8 +92,9 @@ public final class WatchCommand extends ClientCommand {
     }
 
     /** Reports a failed node. Fails the command if every node was tried and none accepted. */
-    private void onNodeFailed(String reason, Optional<String> problem) throws InterruptedException {
-        String line = problem.map(json -> explained(json, reason)).orElse(reason);
+    private void onNodeFailed(URI node, String reason, Optional<String> problem)
+            throws InterruptedException {
+        String line = problem.map(json -> explained(node, json, reason)).orElse(reason);
         if (!changes.hasStarted() && --nodesUntried == 0) {
             throw new CommandFailure(Exit.REJECTED, line);
         }
@@ -101,9 +102,9 @@ public final class WatchCommand extends ClientCommand {
         Thread.sleep(RETRY_PAUSE.toMillis());
     }
 
-    private String explained(String problem, String otherwise) {
+    private String explained(URI node, String problem, String otherwise) {
         JsonNode json = Json.problem(problem.getBytes(StandardCharsets.UTF_8));
-        return calls.noQuorum().orElse(json.path("detail").asText(otherwise));
+        return calls.noQuorumAt(node).orElse(json.path("detail").asText(otherwise));
     }
 
     /** Formats a change as one line, no wider than a table. */

@@ -8,7 +8,10 @@ import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.internal.client.HttpStream;
 import io.ringfence.internal.client.NodeHttp;
 import io.ringfence.internal.client.Nodes;
-import io.ringfence.internal.client.NotSent;
+import io.ringfence.internal.client.Request;
+import io.ringfence.internal.client.Requester;
+import io.ringfence.internal.client.Result;
+import io.ringfence.internal.client.SessionSender;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -26,16 +29,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Sends the requests of commands, and maps failures to a message and an exit code. */
+/**
+ * Builds the requests of commands, and maps their outcomes to a message and an exit code. The
+ * client's {@link Requester} sends them.
+ */
 public final class NodeCalls {
-    /** How much longer than its timeout a node may take to respond. */
+    /** How much longer than its timeout a node may take to start a streaming response. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final int UNAUTHORIZED = 401;
-    private static final int UNAVAILABLE = 503;
-
-    /** Statuses for which the cluster status may show a lost quorum as the cause. */
-    private static final Set<Integer> NO_LEADER = Set.of(503, 504);
 
     private static final Duration QUORUM_CHECK_TIMEOUT = Duration.ofSeconds(3);
 
@@ -45,6 +47,7 @@ public final class NodeCalls {
     private final Nodes nodes;
     private final Duration timeout;
     private final NodeHttp http;
+    private final Requester requester;
     private final ThreadPoolExecutor threads =
             new ThreadPoolExecutor(
                     CONCURRENCY, CONCURRENCY, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
@@ -61,6 +64,7 @@ public final class NodeCalls {
                 new NodeHttp(
                         tls ? Optional.of(options.tls()) : Optional.empty(),
                         options.token().map(Token::word));
+        this.requester = new Requester(http, nodes, Requester.Caller.COMMAND, node -> {});
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -77,9 +81,9 @@ public final class NodeCalls {
         return HttpRequest.escaped(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A GET request with the timeout. Callers may change its method. */
+    /** A GET request. Callers may change its method. */
     public HttpRequest request(String path) {
-        return HttpRequest.get(path).query("timeout=" + timeout.toMillis() + "ms");
+        return HttpRequest.get(path);
     }
 
     public HttpRequest json(String method, String path, JsonNode body) {
@@ -89,9 +93,9 @@ public final class NodeCalls {
                 .body(Json.text(body).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The node to which requests currently go. */
+    /** The node that responded last. */
     public URI url() {
-        return nodes.current();
+        return requester.lastResponder();
     }
 
     /**
@@ -104,49 +108,88 @@ public final class NodeCalls {
         return requireOk(sendUnchecked(request));
     }
 
-    /** Returns a response of any status. Throws a {@link CommandFailure} if there is none. */
-    public HttpResponse sendUnchecked(HttpRequest request) {
-        try {
-            return exchange(request);
-        } catch (IOException e) {
-            throw failure(request, e);
-        }
+    /** Like {@link #send} for a write that may be applied twice, and so is retried like a read. */
+    public HttpResponse sendRepeatable(HttpRequest request) {
+        Result result = requester.send(Request.of(request).asRepeatable(), timeout);
+        return requireOk(requireServed(request, result));
     }
 
-    private CommandFailure failure(HttpRequest request, IOException e) {
+    /**
+     * Returns a successful response, or that of a rejection.
+     *
+     * @throws CommandFailure if no node has served the request, or its outcome is unknown
+     */
+    public HttpResponse sendUnchecked(HttpRequest request) {
+        return requireServed(request, exchange(request));
+    }
+
+    /** Returns the outcome, whatever it is. */
+    public Result exchange(HttpRequest request) {
+        return requester.send(Request.of(request), timeout);
+    }
+
+    /** Returns the response, and otherwise throws like {@link #sendUnchecked}. */
+    public HttpResponse requireServed(HttpRequest request, Result result) {
+        if (!result.isUnserved()) return result.response().orElseThrow();
         if (Thread.currentThread().isInterrupted()) {
-            return new CommandFailure(Exit.UNKNOWN, "interrupted");
+            throw new CommandFailure(Exit.UNKNOWN, "interrupted");
         }
-        String line = NodeHttp.describe(url(), e);
-        if (e instanceof SSLHandshakeException || e.getCause() instanceof SSLHandshakeException) {
+        boolean responded = result.response().isPresent();
+        String line = responded ? noQuorum().orElse(result.reason()) : result.reason();
+        if (result.failure().filter(NodeCalls::isHandshake).isPresent()) {
             line += " (see --tls-ca, and --tls-cert if the node asks for one)";
         }
-        return e instanceof NotSent || request.isRead()
-                ? new CommandFailure(Exit.REJECTED, line)
-                : new CommandFailure(Exit.UNKNOWN, "unknown whether it is applied: " + line);
+        throw result.kind() == Result.Kind.UNKNOWN && (responded || !request.isRead())
+                ? new CommandFailure(Exit.UNKNOWN, "unknown whether it is applied: " + line)
+                : new CommandFailure(Exit.REJECTED, line);
     }
 
-    /** Returns a response of any status. Retries at the next node only when that is safe. */
-    public HttpResponse exchange(HttpRequest request) throws IOException {
-        for (int others = nodes.all().size() - 1; ; others--) {
-            URI node = url();
-            try {
-                HttpResponse response = http.send(node, request, timeout.plus(GRACE));
-                if (others == 0 || response.status() != UNAVAILABLE) return response;
-            } catch (IOException e) {
-                if (others == 0 || !(e instanceof NotSent || request.isRead())) throw e;
+    private static boolean isHandshake(IOException e) {
+        return e instanceof SSLHandshakeException || e.getCause() instanceof SSLHandshakeException;
+    }
+
+    /** Starts a series of writes. The caller must close it. */
+    public Writes writes() {
+        return new Writes();
+    }
+
+    /**
+     * A series of writes that outlasts a failover, because it is in a session. If the group grants
+     * no session, or has ended it, each write is sent once without one. For one thread.
+     */
+    public final class Writes implements AutoCloseable {
+        private final SessionSender session = new SessionSender(requester);
+        private boolean inSession = true;
+
+        private Writes() {}
+
+        /** Like {@link NodeCalls#sendUnchecked}. */
+        public HttpResponse sendUnchecked(HttpRequest request) {
+            if (inSession) {
+                Result result = session.send(Request.of(request), timeout);
+                if (result.isUnserved() || session.isOpen()) return requireServed(request, result);
+                inSession = false;
             }
-            nodes.leave(node);
+            return NodeCalls.this.sendUnchecked(request);
+        }
+
+        @Override
+        public void close() {
+            session.close(timeout);
         }
     }
 
     /** Opens a streaming response. */
     public HttpStream open(HttpRequest request) throws IOException {
-        return http.open(url(), request, timeout.plus(GRACE));
+        return http.open(url(), withTimeout(request), timeout.plus(GRACE));
+    }
+
+    private HttpRequest withTimeout(HttpRequest request) {
+        return request.query("timeout=" + timeout.toMillis() + "ms");
     }
 
     public ChangeStream watch(String prefix, OptionalLong from, ChangeStream.Listener listener) {
-        HttpRequest watch = request("/v1/watch?prefix=" + escaped(prefix));
+        HttpRequest watch = withTimeout(request("/v1/watch?prefix=" + escaped(prefix)));
         return new ChangeStream(http, nodes, watch, from, listener);
     }
 
@@ -174,28 +217,25 @@ public final class NodeCalls {
                 .asText("HTTP status " + response.status());
     }
 
-    /** Returns a successful response unchanged, and otherwise throws like {@link #send}. */
-    public HttpResponse requireOk(HttpResponse response) {
+    /** Returns a successful response of {@link #sendUnchecked}, and throws for a rejection. */
+    public static HttpResponse requireOk(HttpResponse response) {
         if (response.isOk()) return response;
-        String detail =
-                NO_LEADER.contains(response.status())
-                        ? noQuorum().orElseGet(() -> detail(response))
-                        : detail(response);
-        if (response.status() == UNAUTHORIZED) {
-            throw new CommandFailure(
-                    Exit.REJECTED, "access denied: " + detail + " (see --http-token-file)");
-        }
-        String outcome = Json.problem(response.body()).path("outcome").asText("unknown");
-        boolean unknown = outcome.equals("unknown");
-        throw unknown
-                ? new CommandFailure(Exit.UNKNOWN, "unknown whether it is applied: " + detail)
-                : new CommandFailure(Exit.REJECTED, detail);
+        throw new CommandFailure(
+                Exit.REJECTED,
+                response.status() == UNAUTHORIZED
+                        ? "access denied: " + detail(response) + " (see --http-token-file)"
+                        : detail(response));
     }
 
-    /** A message if the node reports that the group has no quorum. */
+    /** A message if the node that responded last reports that the group has no quorum. */
     public Optional<String> noQuorum() {
+        return noQuorumAt(url());
+    }
+
+    /** A message if that node reports that the group has no quorum. */
+    public Optional<String> noQuorumAt(URI node) {
         try {
-            HttpResponse cluster = http.send(url(), request("/v1/cluster"), QUORUM_CHECK_TIMEOUT);
+            HttpResponse cluster = http.send(node, request("/v1/cluster"), QUORUM_CHECK_TIMEOUT);
             return cluster.isOk() ? noQuorum(Json.of(cluster)) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();

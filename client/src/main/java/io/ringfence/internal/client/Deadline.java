@@ -1,16 +1,16 @@
-package io.ringfence.client;
+package io.ringfence.internal.client;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** A deadline on the monotonic clock. */
-record Deadline(long nanos) {
-    static Deadline in(Duration within) {
+public record Deadline(long nanos) {
+    public static Deadline in(Duration within) {
         return new Deadline(System.nanoTime() + within.toNanos());
     }
 
     /** Zero once it has passed. */
-    Duration left() {
+    public Duration left() {
         return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
     }
 
@@ -26,7 +26,7 @@ record Deadline(long nanos) {
         }
     }
 
-    boolean isOver() {
+    public boolean isOver() {
         return nanos - System.nanoTime() <= 0;
     }
 }

@@ -1,0 +1,36 @@
+package io.ringfence.internal.client;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
+import org.apache.hc.core5.util.TimeValue;
+
+/**
+ * Closes the idle connections of a pool. HttpClient's own evictor would keep a thread for each
+ * client until that is closed; this timer runs only while the pool has connections.
+ */
+final class IdleConnections {
+    private final PoolingHttpClientConnectionManager pool;
+    private final Duration idleMax;
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    IdleConnections(PoolingHttpClientConnectionManager pool, Duration idleMax) {
+        this.pool = pool;
+        this.idleMax = idleMax;
+    }
+
+    /** Call after a connection may have returned to the pool. */
+    void closeLater() {
+        if (scheduled.get() || !scheduled.compareAndSet(false, true)) return;
+        CompletableFuture.delayedExecutor(idleMax.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(this::closeNow);
+    }
+
+    private void closeNow() {
+        scheduled.set(false);
+        pool.closeIdle(TimeValue.ofMilliseconds(idleMax.toMillis()));
+        if (pool.getTotalStats().getAvailable() > 0) closeLater();
+    }
+}
