@@ -124,18 +124,24 @@ class NginxTest extends ServedCommands {
         assertThat(command(prefixed, "lease", "acquire", "a/b", "--holder", "me")).isZero();
     }
 
-    /** Passes one request to the node, and closes the connection when the node responds. */
+    /** Passes requests to the node, and closes the connection when the node responds to a write. */
     private static void loseResponse(ServerSocket losing) {
-        try (Socket proxy = losing.accept();
-                Socket node = new Socket("127.0.0.1", group().port())) {
-            StringBuilder request = new StringBuilder();
-            while (!request.toString().endsWith("\r\n\r\n1")) {
-                request.append((char) proxy.getInputStream().read());
+        for (boolean write = false; !write; ) {
+            try (Socket proxy = losing.accept();
+                    Socket node = new Socket("127.0.0.1", group().port())) {
+                StringBuilder request = new StringBuilder();
+                while (!request.toString().endsWith("\r\n\r\n")) {
+                    request.append((char) proxy.getInputStream().read());
+                }
+                write = !request.toString().startsWith("GET");
+                if (write) request.append((char) proxy.getInputStream().read());
+                node.getOutputStream()
+                        .write(request.toString().getBytes(StandardCharsets.ISO_8859_1));
+                if (write) assertThat(node.getInputStream().read()).isEqualTo('H');
+                else node.getInputStream().transferTo(proxy.getOutputStream());
+            } catch (IOException e) {
+                throw new AssertionError(e);
             }
-            node.getOutputStream().write(request.toString().getBytes(StandardCharsets.ISO_8859_1));
-            assertThat(node.getInputStream().read()).isEqualTo('H');
-        } catch (IOException e) {
-            throw new AssertionError(e);
         }
     }
 

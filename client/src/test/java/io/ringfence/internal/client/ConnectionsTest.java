@@ -207,6 +207,23 @@ class ConnectionsTest {
     }
 
     @Test
+    void anIdleConnectionIsClosed() throws IOException {
+        CompletableFuture<Void> closed =
+                serving(
+                        (in, out) -> {
+                            asked(in);
+                            out.write(ONE.getBytes(ISO_8859_1));
+                            assertThat(in.read()).isNegative();
+                        });
+        Duration idleMax = Duration.ofMillis(20);
+        try (Connections evicting =
+                new Connections(Optional.empty(), SystemDefaultDnsResolver.INSTANCE, idleMax)) {
+            evicting.send(node(), HttpRequest.get("/"), LONG);
+            assertThat(closed).succeedsWithin(LONG);
+        }
+    }
+
+    @Test
     void aStreamOutlivesItsRequestTimeout() throws Exception {
         CompletableFuture<Void> over = new CompletableFuture<>();
         serving(

@@ -25,8 +25,23 @@ import org.junit.jupiter.api.parallel.Isolated;
 class DefaultProfileIT {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
+    /** The default of the Java client and of the commands. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
     @RegisterExtension
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.DEFAULT);
+
+    @Test
+    @DisplayName("clients and commands with their default timeout outlast a hung leader")
+    void theDefaultTimeoutOutlastsAHungLeader(TestCluster cluster) {
+        String leader = cluster.awaitConverged(TestCluster.FORMING).replica();
+        try (HungLeaderClients clients =
+                new HungLeaderClients(cluster.node(leader), cluster.others(leader), TIMEOUT)) {
+            cluster.pause(leader);
+            clients.call().join();
+            cluster.resume(leader);
+        }
+    }
 
     @Test
     @DisplayName("a leader whose process is paused for 2 s keeps its leadership")

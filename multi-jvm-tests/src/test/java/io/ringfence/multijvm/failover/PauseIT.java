@@ -49,9 +49,12 @@ class PauseIT {
         Map<Node, Long> missed =
                 cluster.nodes().stream().collect(Collectors.toMap(n -> n, n -> misses(n, home)));
         home.client().put("fresh", "old").done();
-        try (WriteLoad load = WriteLoad.start(cluster, "f10", 2, 50)) {
+        try (WriteLoad load = WriteLoad.start(cluster, "f10", 2, 50);
+                HungLeaderClients clients =
+                        new HungLeaderClients(home, cluster.others(old.replica()), TIMEOUT)) {
             load.awaitMore(50, TestCluster.FAILOVER);
             cluster.pause(old.replica());
+            CompletableFuture<Void> calls = clients.call();
             List<CompletableFuture<Attempt>> writes = writeAtTheDoor(home);
             load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);
             Duration gap = load.tally().gapAfter(old.servingEpoch());
@@ -64,6 +67,7 @@ class PauseIT {
                             cluster.responsive().stream()
                                     .allMatch(n -> misses(n, home) > missed.get(n)));
             other.put("fresh", "new").done();
+            calls.join();
             List<CompletableFuture<Answer<Value>>> reads = readAtTheDoor(home);
 
             cluster.resume(old.replica());

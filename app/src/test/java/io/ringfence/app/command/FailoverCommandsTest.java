@@ -1,0 +1,103 @@
+package io.ringfence.app.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.http.HttpGroup;
+import io.ringfence.http.HttpListening;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands at a node that hangs, and in a group that allows one session. */
+@Tag("ci")
+class FailoverCommandsTest {
+    private static HttpGroup group;
+
+    @TempDir Path directory;
+
+    @BeforeAll
+    static void serve() {
+        group =
+                new HttpGroup(
+                        HttpListening.at("127.0.0.1", 0),
+                        ConfigFactory.parseString("ringfence.sessions.open = 1"));
+        group.goesUp();
+    }
+
+    @AfterAll
+    static void end() {
+        group.close();
+    }
+
+    private String file(String name, String text) throws IOException {
+        return Files.writeString(directory.resolve(name), text).toString();
+    }
+
+    private static void succeed(Map<String, String> environment, String... line) {
+        Terminal terminal = new Terminal();
+        assertThat(terminal.run(environment, line)).as(line[0] + ": " + terminal.err()).isZero();
+    }
+
+    @Test
+    void everyKindOfCommandPassesAHungNode() throws IOException {
+        group.put("/v1/registry/read", "v");
+        group.put("/v1/registry/deleted", "v");
+        List<String[]> lines =
+                List.of(
+                        new String[] {"put", "once", "v", "--if-absent"},
+                        new String[] {"get", "read"},
+                        new String[] {"delete", "deleted"},
+                        new String[] {"txn", file("txn", "{\"then\":[{\"get\":\"read\"}]}")},
+                        new String[] {"lease", "acquire", "l", "--holder", "me"},
+                        new String[] {"timestamp"},
+                        new String[] {"member", "add", "r9"},
+                        new String[] {"health"});
+        try (ServerSocket hung = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String urls =
+                    "http://127.0.0.1:%d,http://127.0.0.1:%d"
+                            .formatted(hung.getLocalPort(), group.port());
+            Map<String, String> variables =
+                    Map.of("RINGFENCE_URL", urls, "RINGFENCE_TIMEOUT", "30s");
+            lines.stream()
+                    .map(
+                            line ->
+                                    CompletableFuture.runAsync(
+                                            () -> succeed(variables, line),
+                                            work -> new Thread(work).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    @Test
+    void commandsLeaveNoSessionBehindAndWorkWithoutOne() throws IOException {
+        String keys = file("keys", "{\"key\":\"i/1\",\"value\":\"v\"}");
+        writeAndDelete(keys);
+        HttpGroup.Answer only =
+                group.send(group.request("/v1/sessions").POST(BodyPublishers.noBody()));
+        assertThat(only.status()).as(only.text()).isEqualTo(200);
+        writeAndDelete(keys);
+    }
+
+    private static void writeAndDelete(String keys) {
+        Map<String, String> variables = Terminal.environment(group.port());
+        succeed(variables, "put", "i/2", "v");
+        succeed(variables, "import", keys);
+        Terminal terminal = new Terminal();
+        assertThat(terminal.run(variables, "delete", "--prefix", "i/")).isEqualTo(Exit.OK);
+        assertThat(terminal.out()).isEqualTo("deleted 2 keys\n");
+    }
+}
