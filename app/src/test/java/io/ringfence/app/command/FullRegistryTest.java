@@ -58,6 +58,10 @@ class FullRegistryTest extends ServedCommands {
 
         makeRoom();
         assertThat(putInSession(session, 2).status()).isEqualTo(200);
+
+        fill();
+        group().send(group().request("/v1/sessions/" + session).DELETE());
+        assertThat(putInSession(session, 3).status()).isEqualTo(410);
     }
 
     @Test

@@ -187,7 +187,8 @@ public final class LeaderDecisions {
         @Override
         public Optional<Seen> seen(InSession command) {
             AppliedSessions known = applied;
-            return Optional.of(new Seen(known.at(), known.sessions().hasAnswered(command)));
+            return Optional.of(
+                    new Seen(known.at(), known.sessions().isSettled(command, known.at())));
         }
 
         @Override

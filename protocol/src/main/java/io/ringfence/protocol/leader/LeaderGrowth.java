@@ -55,7 +55,7 @@ final class LeaderGrowth {
         Optional<Rejection> full = refusal.map(Rejection.Overloaded::ofFull);
         SpeculativeState.Seen seen = m.session().flatMap(before::seen).orElse(null);
         if (seen == null) return full;
-        if (rules.passesAsRetry(seen.answered())) return Optional.empty();
+        if (rules.passesAsRetry(seen.settled())) return Optional.empty();
         // The local replica is so far behind that a search of the log would stall the leader.
         if (seen.upTo().isBefore(log.base().index())
                 || log.lastId().index().minus(seen.upTo()) > step.settings().pendingEntriesMax()) {

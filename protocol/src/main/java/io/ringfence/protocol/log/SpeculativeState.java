@@ -51,8 +51,8 @@ public interface SpeculativeState {
         return Growth.UNKNOWN;
     }
 
-    /** Whether the entries up to {@code upTo} have answered a command of a session. */
-    record Seen(Index upTo, boolean answered) {}
+    /** Whether the entries up to {@code upTo} have answered a command, or ended its session. */
+    record Seen(Index upTo, boolean settled) {}
 
     /** What the local replica knows of a command. Empty if {@link #decide} recognizes retries. */
     default Optional<Seen> seen(InSession command) {

@@ -2,6 +2,7 @@ package io.ringfence.protocol.session;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.SessionLimits;
@@ -142,10 +143,15 @@ public final class Sessions {
         return new Verdict.Execute(after);
     }
 
-    /** Whether the command has had its result, so that a retry is not executed. */
-    public boolean hasAnswered(InSession command) {
+    /**
+     * Whether no later entry executes the command: it has had its result, or its session has ended.
+     *
+     * @param applied the last entry that these sessions include
+     */
+    public boolean isSettled(InSession command, Index applied) {
         int at = indexOf(command.session());
-        return at >= 0 && all.get(at).resultOf(command.sequence()).isPresent();
+        if (at < 0) return !command.session().index().isAfter(applied);
+        return all.get(at).resultOf(command.sequence()).isPresent();
     }
 
     /** Stores the result of a command that {@link #admit} accepted for the same entry. */

@@ -66,6 +66,7 @@ final class Ledger {
     private long observed;
     private long requests;
     private long done;
+    private long readsDone;
     private long changes;
     private boolean founded;
     private Consumer<SimulatedGroup.Step> machines = step -> {};
@@ -347,6 +348,7 @@ final class Ledger {
 
     void onRead(long request, long applied) {
         onOutcome(request, "done");
+        readsDone++;
         check(
                 applied >= floors.get(request),
                 "histories are linearizable",
@@ -438,6 +440,10 @@ final class Ledger {
 
     long done() {
         return done;
+    }
+
+    long readsDone() {
+        return readsDone;
     }
 
     int committedEntries() {

@@ -18,6 +18,7 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
@@ -56,6 +57,8 @@ final class SimCluster {
     private final SimSettings configured;
     private final Ledger ledger;
     private final TimeLedger times = new TimeLedger(this);
+    private final GrowthLedger growth = new GrowthLedger(this);
+    private final SimGrowth plain;
     private final SimShell shell;
     private final SimClients clients;
     private final SimFaults faults;
@@ -92,7 +95,8 @@ final class SimCluster {
         if (configured.effects()) ledger.decisions().useEffects();
         this.clients = new SimClients(ledger, this::traceLine);
         this.shell = new SimShell(ledger, configured.tuned(), this::tell, this::send, this::crash);
-        this.rules = configured.leaderRules(safety);
+        this.plain = new SimGrowth(ledger.sessions());
+        this.rules = configured.leaderRules(safety, plain);
         this.faults = new SimFaults(this::traceLine);
         this.quorumCheck = new SimQuorumCheck(nodes.values(), ledger);
         for (int i = 1; i <= replicas + configured.joiners(); i++) {
@@ -136,6 +140,10 @@ final class SimCluster {
 
     TimeLedger times() {
         return times;
+    }
+
+    GrowthLedger growth() {
+        return growth;
     }
 
     SimFaults faults() {
@@ -323,6 +331,12 @@ final class SimCluster {
         if (!hasRealTime()) return response;
         times.onRead(n);
         return n.clock.addTo(response, new Moment(n.nowMillis, n.wallMillis));
+    }
+
+    private static Response withHeap(SimNode n, Response response) {
+        return response instanceof Response.Appended appended
+                ? appended.with(new HeapReading(n.heap, 0, 0, 0))
+                : response;
     }
 
     /** Whether the node's actors need a tick only once in each heartbeat interval. */
@@ -519,7 +533,7 @@ final class SimCluster {
                     local || received instanceof SnapshotChunkMessage
                             ? a.response().leader().replica()
                             : sender;
-            send(new Packet(n.id, to, true, withClocks(n, a.response())));
+            send(new Packet(n.id, to, true, withHeap(n, withClocks(n, a.response()))));
         } else if (action instanceof Action.Keep a) {
             n.volatileState = a.volatileState();
         } else if (action instanceof Action.Apply a) {
@@ -565,6 +579,7 @@ final class SimCluster {
         ruleSteps++;
         LeaderState before = n.leader;
         List<Message> messages = withTickIfStale(n, atOnce);
+        plain.stepOf(n);
         LeaderDecision decision = rules.on(atPresent(n, messages), messages);
         boolean quiet = atOnce.get(0) instanceof Local.Tick && decision.actions().isEmpty();
         if (trace != null && !quiet) {
@@ -575,6 +590,7 @@ final class SimCluster {
         n.leader = decision.state();
         ledger.decisions().offer(n);
         ledger.onLeader(before, n.leader);
+        growth.onLeader(n, before, messages, decision.actions());
         if (hasRealTime()) times.onLeader(n, before, messages);
         for (LeaderAction action : decision.actions()) perform(n, action);
         if (trace != null && before.phase() != n.leader.phase()) {

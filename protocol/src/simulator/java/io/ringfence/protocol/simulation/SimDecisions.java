@@ -39,7 +39,7 @@ final class SimDecisions {
     private final Map<SimNode, EntryId> wanted = new HashMap<>();
     private final Map<SimNode, Offered> offered = new HashMap<>();
     private final SimEffects effects = new SimEffects();
-    private DecidingState.Decider<EntryId> decider = SimDecisions::decide;
+    private SimGrowth.Decider decider = SimDecisions::decide;
     private long made;
     private long refused;
     private long takenOver;

@@ -37,7 +37,7 @@ final class SimEffects {
     private static final String OUTBOX = "out";
 
     /** Each decision depends on its entry alone. */
-    record Rules() implements DecidingState.Decider<EntryId> {
+    record Rules() implements SimGrowth.Decider {
         @Override
         public Decision<EntryId> decide(EntryId state, Entry command, int version, int format) {
             Decision<EntryId> plain = SimDecisions.decide(state, command, version, format);

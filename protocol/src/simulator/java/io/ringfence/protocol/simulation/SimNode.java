@@ -7,6 +7,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.replica.Checkpoints;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaClock;
@@ -94,6 +95,9 @@ final class SimNode {
 
     /** A fault was injected, so a quarantine or a critical report is expected. */
     boolean damaged;
+
+    /** What the node reports of its heap, also after a restart. */
+    HeapLevel heap = HeapLevel.ROOM;
 
     /** The disk still accepts votes, but no entries. */
     boolean full;

@@ -6,6 +6,7 @@ import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import java.util.Locale;
@@ -64,6 +65,11 @@ abstract class SimOperations {
     final void free(SimNode n) {
         recorded("free", n);
         n.full = false;
+    }
+
+    final void heap(SimNode n, HeapLevel level) {
+        recorded("heap", n, level.number());
+        n.heap = level;
     }
 
     final void lead(SimNode n) {

@@ -7,6 +7,7 @@ final class SimResult {
     static void count(Simulation run) {
         Ledger ledger = run.world().ledger();
         run.world().times().counts().forEach(run::count);
+        run.world().growth().counts().forEach(run::count);
         run.count("rule steps", run.world().ruleSteps());
         run.count("entries committed", ledger.committedEntries());
         run.count("writes done", ledger.done());

@@ -2,6 +2,7 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.log.Content;
@@ -93,7 +94,7 @@ final class SimSessions {
         return new Remembered.Kept(entry.id(), Payload.utf8(entry.id().toString()));
     }
 
-    private static Optional<InSession> commandOf(Entry entry) {
+    static Optional<InSession> commandOf(Entry entry) {
         if (entry.content() instanceof Content.Decided c) return c.session();
         return entry.content() instanceof Content.Command c ? c.session() : Optional.empty();
     }
@@ -101,6 +102,11 @@ final class SimSessions {
     /** The sessions after {@code applied} entries. */
     Sessions after(long applied) {
         return applied == 0 ? Sessions.NONE : steps.get((int) applied - 1).after();
+    }
+
+    /** False for entries that a recovery from one replica has discarded. */
+    boolean isSettled(long applied, InSession command) {
+        return applied <= steps.size() && after(applied).isSettled(command, Index.of(applied));
     }
 
     private static void onOnly(Map<InSession, EntryId> known, InSession command, EntryId at) {

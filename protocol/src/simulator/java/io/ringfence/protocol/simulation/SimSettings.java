@@ -175,13 +175,10 @@ record SimSettings(
         return decides ? new Program(false, 1, effects ? EntryEffects.FORMAT : 1) : Program.VOTER;
     }
 
-    /** The speculative state that every leader starts with. */
-    Optional<SpeculativeState> ahead() {
-        return decides ? Optional.empty() : Optional.of(SpeculativeState.COMMANDS);
-    }
-
-    LeaderRules leaderRules(SafetyRules safety) {
-        return new LeaderRules(safety, snapshots, skipping(0), leaseMillis, ahead());
+    /** Every leader starts with the speculative state {@code plain}, unless it decides. */
+    LeaderRules leaderRules(SafetyRules safety, SpeculativeState plain) {
+        Optional<SpeculativeState> ahead = decides ? Optional.empty() : Optional.of(plain);
+        return new LeaderRules(safety, snapshots, skipping(0), leaseMillis, ahead);
     }
 
     LeaderSettings leader() {

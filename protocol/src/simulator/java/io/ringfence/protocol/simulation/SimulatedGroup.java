@@ -70,6 +70,7 @@ public final class SimulatedGroup {
                         .with("lost source", false)
                         .with("faulty apply", false)
                         .with("stall", false)
+                        .with("full heaps", false)
                         .with("failovers", false);
         Simulation simulation = new Simulation(SafetyRules.ALL, draws);
         simulation.world().ledger().observeMachines(steps::add);

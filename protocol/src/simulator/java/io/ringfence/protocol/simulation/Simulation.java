@@ -35,6 +35,7 @@ final class Simulation extends SimTurns {
                     SimDivergence::new,
                     SimReplicaFaults::new,
                     SimStall::new,
+                    SimHeaps::new,
                     SimFailover::new,
                     // The last one, because the group may not survive it.
                     SimBlackout::new);

@@ -411,6 +411,16 @@ public enum Mutant {
     READMITTED_UNCOMPARED(RebuildMutants.READMITTED_UNCOMPARED),
     /** A replica that keeps differing is rebuilt again and again. */
     REBUILT_FOR_EVER(RebuildMutants.REBUILT_FOR_EVER),
+    /** A full group takes growing commands until the last mark. */
+    GROWTH_ADMITTED(GrowthMutants.GROWTH_ADMITTED),
+    /** Commands of unknown effect pass above the last mark. */
+    UNKNOWN_GROWTH_ADMITTED(GrowthMutants.UNKNOWN_GROWTH_ADMITTED),
+    /** Above the last mark every command is rejected. */
+    DELETES_REJECTED(GrowthMutants.DELETES_REJECTED),
+    /** Only the leader's own heap counts. */
+    FULL_FOLLOWER_IGNORED(GrowthMutants.FULL_FOLLOWER_IGNORED),
+    /** A full group rejects the retry of a command that it has applied. */
+    RETRY_REJECTED_AS_FULL(GrowthMutants.RETRY_REJECTED_AS_FULL),
     /** A replica is resynchronized from an unconfirmed state. */
     RESYNCHRONISED_FROM_ANYBODY(
             new SafetyRules() {

@@ -65,6 +65,10 @@ class MutantTest {
     private static final Set<Mutant> OF_LEASES =
             EnumSet.range(Mutant.VOTE_NOT_HELD, Mutant.LEASE_BY_LAST_TICK);
 
+    /** Only runs with full heaps can find these. */
+    private static final Set<Mutant> OF_HEAPS =
+            EnumSet.range(Mutant.GROWTH_ADMITTED, Mutant.RETRY_REJECTED_AS_FULL);
+
     static Stream<Mutant> foundByChance() {
         return EnumSet.complementOf(EnumSet.copyOf(SCRIPTED)).stream();
     }
@@ -90,6 +94,7 @@ class MutantTest {
             draws.with("read leases", true).with("restart of the others", true);
             draws.with("one voter", false);
         }
+        if (OF_HEAPS.contains(mutant)) draws.with("full heaps", true);
         return draws;
     }
 

@@ -9,6 +9,7 @@ import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Membership;
+import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MessageLines;
 import io.ringfence.protocol.replica.Mutant;
@@ -123,6 +124,7 @@ final class Script {
             case "stumble" -> nodes(w[1]).forEach(world::failJournal);
             case "poison" -> world.localReplicaFails(node(w[1]), new Failure.Permanent("broken"));
             case "fill" -> nodes(w[1]).forEach(n -> n.full = true);
+            case "heap" -> node(w[1]).heap = HeapLevel.of(Integer.parseInt(w[2]));
             case "hang" -> node(w[1]).hangs = true;
             case "unhang" -> node(w[1]).hangs = false;
             case "free" -> nodes(w[1]).forEach(n -> n.full = false);
