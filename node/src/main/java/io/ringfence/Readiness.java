@@ -7,7 +7,7 @@ import java.util.Optional;
  * Whether a group can rely on the replica of a node: the group is serving, and the replica votes
  * and has caught up. A rolling restart waits for this before it stops the next node.
  *
- * @param reason a human-readable explanation
+ * @param reason a human-readable explanation. A ready node adds a warning if its heap is filling up
  */
 public record Readiness(boolean ready, String reason) {
     /** Derives the readiness from a node's serving state and the status of its replica. */
@@ -15,9 +15,12 @@ public record Readiness(boolean ready, String reason) {
         if (state instanceof ServingState.NotServing s) return not(s.reason());
         if (state instanceof ServingState.Poisoned s) return not(s.cause());
         ServingState.Serving serving = (ServingState.Serving) state;
+        // A full node stays ready, so that clients can reach it and delete.
+        Optional<String> heap = status.heap().flatMap(h -> h.warning(status.replica()));
+        String serves = "serving in epoch " + serving.epoch() + heap.map("; "::concat).orElse("");
         return notReadyReason(status, serving)
                 .map(Readiness::not)
-                .orElseGet(() -> new Readiness(true, "serving in epoch " + serving.epoch()));
+                .orElseGet(() -> new Readiness(true, serves));
     }
 
     static Readiness not(String reason) {

@@ -75,6 +75,11 @@ public record ReplicaStatus(
         return ReplicaRole.of(role);
     }
 
+    /** How full its node's heap is; empty if the node did not respond, or runs an earlier build. */
+    public Optional<HeapStatus> heap() {
+        return process.flatMap(ProcessStatus::heap).filter(any -> reachable);
+    }
+
     /** Creates a status without {@code clock}. */
     public ReplicaStatus(
             String node,

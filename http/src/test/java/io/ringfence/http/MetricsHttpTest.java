@@ -83,6 +83,7 @@ class MetricsHttpTest {
                 "ringfence_batch_entries_sum{group='registry',replica='r1'} 3.0",
                 "ringfence_requests_pending{group='registry',replica='r1'} 0.0",
                 "ringfence_rejected_total{group='registry',reason='failed',replica='r1'} 1.0",
+                "ringfence_heap_level{replica='r1'} 0.0",
                 "ringfence_failover_bound_seconds{leader='silent'} 1.1"
             },
             quoteCharacter = '`')

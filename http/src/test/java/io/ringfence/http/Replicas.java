@@ -3,6 +3,7 @@ package io.ringfence.http;
 import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
+import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.SnapshotFailure;
@@ -192,6 +193,15 @@ public final class Replicas {
 
     private static ReplicaStatus among(NamedMembers named, ReplicaStatus s) {
         return with(s, Optional.of(named), s.process());
+    }
+
+    /** With a heap of 512 MiB, of which that share is live. */
+    public static ReplicaStatus withHeap(ReplicaStatus s, int level, int percent) {
+        long max = 512 << 20;
+        HeapStatus heap = new HeapStatus(level, max * percent / 100, max, max * 70 / 100);
+        ProcessStatus process =
+                new ProcessStatus("0.1.0", 1, max, max, 0, 0, Optional.empty(), Optional.of(heap));
+        return with(s, s.members(), Optional.of(process));
     }
 
     static ReplicaStatus withPage(ReplicaStatus s, String page) {

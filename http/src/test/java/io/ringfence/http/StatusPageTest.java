@@ -167,6 +167,22 @@ class StatusPageTest {
     }
 
     @Test
+    void heapsAboveAMarkAreShown() throws IOException {
+        open(
+                Replicas.withHeap(Replicas.leader("r1", Optional.empty()), 3, 71),
+                Replicas.withHeap(Replicas.follower("r2"), 1, 52),
+                Replicas.follower("r3"));
+
+        assertThat(browser.texts("#health").get(0)).startsWith("Degraded: r1 is full");
+        assertThat(browser.texts("#replicas td.bad")).containsExactly("363.5 MiB of 512.0 MiB");
+        assertThat(browser.texts("#replicas span.warn"))
+                .containsExactly(
+                        "r2 has used 52 % of its heap. Above 358.4 MiB the group rejects commands"
+                                + " that add data. Delete data, or give the node more heap.");
+        paint("heaps");
+    }
+
+    @Test
     void aHealthyGroupAtAGlance() throws IOException {
         open(
                 Replicas.follower("r1"),

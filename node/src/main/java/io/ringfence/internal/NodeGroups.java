@@ -21,6 +21,7 @@ import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.GroupValidator;
 import io.ringfence.internal.config.MemoryBudget;
+import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupContext;
@@ -41,6 +42,7 @@ import io.ringfence.internal.membership.SoleOwnership;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.metrics.FailoverGauges;
 import io.ringfence.internal.metrics.GroupMetrics;
+import io.ringfence.internal.metrics.HeapGauges;
 import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
@@ -155,6 +157,7 @@ public final class NodeGroups {
     private GroupContext createContext(Roster roster, StateMachine<?, ?, ?> machine) {
         if (started.isEmpty()) {
             FailoverGauges.register(meterFactory, FailoverBound.of(system.settings().config()));
+            HeapGauges.register(meterFactory, settings.replica(), NodeHeap.of(system)::reading);
         }
         LaterCommands laterCommands = LaterCommands.of(machine);
         laterCommands.markSupportedBy(settings.replica());

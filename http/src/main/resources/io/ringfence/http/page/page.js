@@ -77,7 +77,8 @@ function showHead({ cluster, status }, sinceMillis) {
   document.title = health.summary + " – " + cluster.group;
   setText("group", cluster.group ?? "");
   const pill = byId("health");
-  pill.dataset.state = old ? "unknown" : health.state;
+  const filling = health.state === "healthy" && replicas.some(r => r.heap?.warning);
+  pill.dataset.state = old ? "unknown" : filling ? "degraded" : health.state;
   setText("health", (old ? "Last known: " : "") + health.summary);
   byId("nodes").replaceChildren("Nodes: ", ...replicas.map(r => link(r, status.replica)));
   showGroups(status.groups ?? [], cluster.group);

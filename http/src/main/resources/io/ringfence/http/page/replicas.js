@@ -68,9 +68,11 @@ function disk(process) {
     bytes(process.diskFreeBytes), el("small", {}, "of " + bytes(process.diskBytes)));
 }
 
-function heap(process) {
+/** Above a mark the live heap is known. Below, the figure includes garbage. */
+function heap({ process, heap: live }) {
   if (!process) return el("td", {}, "–");
-  return el("td", {}, bytes(process.heapBytes),
+  const kind = live?.full ? "bad" : live?.warning ? "warn" : null;
+  return el("td", { class: kind }, bytes(kind ? live.liveBytes : process.heapBytes),
     el("small", {}, "of " + bytes(process.heapMaxBytes)));
 }
 
@@ -80,6 +82,11 @@ function notes(r, replicas) {
   if (r.quarantine) found.push(wrong("Quarantined: " + r.quarantine));
   if (r.rules?.halted) found.push(wrong(r.rules.halted));
   if (r.snapshotFailure) found.push(wrong(r.snapshotFailure.reason));
+  if (r.heap?.warning) {
+    found.push(el("span", { class: r.heap.full ? "bad" : "warn" }, r.heap.warning + ". Above "
+      + bytes(r.heap.fullBytes) + " the group rejects commands that add data."
+      + " Delete data, or give the node more heap."));
+  }
   const at = differs(r, replicas);
   if (at !== null) found.push(wrong("Its state differs from the others' at entry " + count(at)));
   if (r.resync) {
@@ -101,7 +108,7 @@ function row(r, cluster, last, self, sinceMillis) {
   const wish = aim(r, cluster.members);
   const up = r.process && r.reachable ? span(r.process.uptimeMillis) : "–";
   const cells = [name, el("td", { class: kind }, word, wish ? el("small", {}, wish) : null),
-    behind(r, last), disk(r.process), heap(r.process), el("td", {}, up), answers(r, sinceMillis)];
+    behind(r, last), disk(r.process), heap(r), el("td", {}, up), answers(r, sinceMillis)];
   return { replica: r.replica, away: !r.reachable, notes: notes(r, cluster.replicas), cells };
 }
 

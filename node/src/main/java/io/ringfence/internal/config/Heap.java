@@ -2,6 +2,7 @@ package io.ringfence.internal.config;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
 import com.sun.management.GcInfo;
+import com.sun.management.ThreadMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -14,8 +15,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
+import javax.management.NotificationListener;
 import javax.management.openmbean.CompositeData;
 
 /** Observes how much of this JVM's heap remains in use after each garbage collection. */
@@ -23,19 +26,27 @@ public final class Heap {
     /**
      * The result of a collection.
      *
-     * @param complete whether it looked at the whole heap, and so left little garbage
+     * @param complete whether the bytes are the live heap, with little garbage
      */
     record Collected(long leftBytes, boolean complete) {}
 
-    /**
-     * These collectors stand for the pauses of a concurrent cycle, which free little or nothing.
-     */
+    /** These collectors stand for the pauses of a concurrent cycle, and have no useful figures. */
     private static final Pattern PAUSES = Pattern.compile(".* Pauses|G1 Concurrent GC");
 
     private static final Pattern YOUNG =
             Pattern.compile("G1 Young Generation|Copy|PS Scavenge|ZGC Minor Cycles");
 
-    private static final Heap INSTANCE = createAndSubscribe();
+    /** The application allocates during a cycle, which may also leave garbage for the next. */
+    private static final Pattern CONCURRENT = Pattern.compile(".* Cycles");
+
+    private static final int CYCLES_MAX = 4;
+
+    /**
+     * A further cycle is not worthwhile after one that freed less than the heap divided by this.
+     */
+    private static final int FREED_DIVISOR = 50;
+
+    private static final Heap INSTANCE = new Heap();
 
     private final long maxBytes = Runtime.getRuntime().maxMemory();
     private final Set<String> pools =
@@ -43,8 +54,18 @@ public final class Heap {
                     .filter(pool -> pool.getType() == MemoryType.HEAP)
                     .map(MemoryPoolMXBean::getName)
                     .collect(Collectors.toSet());
+    private final List<GarbageCollectorMXBean> collectors =
+            ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .filter(collector -> !PAUSES.matcher(collector.getName()).matches())
+                    .toList();
+    private final NotificationListener notified = (notification, none) -> onNotified(notification);
     private final List<Consumer<Collected>> listeners = new CopyOnWriteArrayList<>();
     private volatile long usedBytes;
+
+    /**
+     * Each collector's count after the last request. Notifications arrive late on a busy machine.
+     */
+    private volatile Map<String, Long> outdated = Map.of();
 
     private Heap() {}
 
@@ -52,14 +73,29 @@ public final class Heap {
         return INSTANCE;
     }
 
-    private static Heap createAndSubscribe() {
-        Heap heap = new Heap();
-        for (GarbageCollectorMXBean each : ManagementFactory.getGarbageCollectorMXBeans()) {
+    /** The listener is called after each collection, on a thread of the JVM. It must not block. */
+    synchronized void subscribe(Consumer<Collected> listener) {
+        listeners.add(listener);
+        if (listeners.size() > 1) return;
+        for (GarbageCollectorMXBean each : collectors) {
             if (each instanceof NotificationEmitter collector) {
-                collector.addNotificationListener((n, o) -> heap.onNotified(n), null, null);
+                collector.addNotificationListener(notified, null, null);
             }
         }
-        return heap;
+    }
+
+    /** Without a listener the JVM keeps no reference to this class, and so none to its loader. */
+    synchronized void unsubscribe(Consumer<Collected> listener) {
+        if (!listeners.remove(listener) || !listeners.isEmpty()) return;
+        for (GarbageCollectorMXBean each : collectors) {
+            if (!(each instanceof NotificationEmitter collector)) continue;
+            try {
+                collector.removeNotificationListener(notified);
+            } catch (ListenerNotFoundException e) {
+                throw new AssertionError("the first subscriber has added the listener", e);
+            }
+        }
+        usedBytes = 0;
     }
 
     private void onNotified(Notification notification) {
@@ -68,10 +104,45 @@ public final class Heap {
                 .equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) return;
         GarbageCollectionNotificationInfo info =
                 GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
-        if (PAUSES.matcher(info.getGcName()).matches()) return;
-        Collected collected = new Collected(left(info.getGcInfo()), isComplete(info.getGcName()));
-        usedBytes = collected.leftBytes();
+        String name = info.getGcName();
+        if (info.getGcInfo().getId() <= outdated.getOrDefault(name, 0L)) return;
+        long bytes = left(info.getGcInfo());
+        usedBytes = bytes;
+        boolean partial = YOUNG.matcher(name).matches() || CONCURRENT.matcher(name).matches();
+        Collected collected = new Collected(bytes, !partial);
         for (Consumer<Collected> listener : listeners) listener.accept(collected);
+    }
+
+    /** Requests a full collection, and blocks until it has ended. The JVM may do less. */
+    Collected collect() {
+        boolean concurrent =
+                collectors.stream().anyMatch(each -> CONCURRENT.matcher(each.getName()).matches());
+        long before = fullCollections();
+        long bytes = concurrent ? runCycles() : runPause();
+        // A JVM also skips a collection while native code holds an array.
+        if (fullCollections() == before) bytes = runPause();
+        if (fullCollections() == before) return new Collected(usedBytes, false);
+        outdated =
+                collectors.stream()
+                        .collect(
+                                Collectors.toMap(
+                                        GarbageCollectorMXBean::getName,
+                                        GarbageCollectorMXBean::getCollectionCount));
+        usedBytes = bytes;
+        return new Collected(bytes, true);
+    }
+
+    /** Other threads may allocate before this one runs again, so the collector's figure counts. */
+    private long runPause() {
+        System.gc();
+        for (GarbageCollectorMXBean each : collectors) {
+            if (YOUNG.matcher(each.getName()).matches()) continue;
+            if (each instanceof com.sun.management.GarbageCollectorMXBean collector) {
+                GcInfo last = collector.getLastGcInfo();
+                if (last != null) return left(last);
+            }
+        }
+        return usedNowBytes();
     }
 
     private long left(GcInfo collection) {
@@ -81,33 +152,42 @@ public final class Heap {
         return bytes;
     }
 
-    private static boolean isComplete(String collector) {
-        return !PAUSES.matcher(collector).matches() && !YOUNG.matcher(collector).matches();
-    }
-
-    /** Requests a full collection, and blocks until it has ended. The JVM may do less. */
-    Collected collect() {
-        // A JVM also skips a collection while native code holds an array.
-        for (int attempt = 0; attempt < 2; attempt++) {
-            long before = completeCollections();
-            System.gc();
-            Runtime runtime = Runtime.getRuntime();
-            long bytes = runtime.totalMemory() - runtime.freeMemory();
-            if (completeCollections() > before) return new Collected(bytes, true);
+    private long runCycles() {
+        long bytes = maxBytes;
+        for (int cycle = 0; cycle < CYCLES_MAX; cycle++) {
+            long before = bytes;
+            bytes = Math.min(before, runCycle());
+            if (before - bytes < maxBytes / FREED_DIVISOR) break;
         }
-        return new Collected(usedBytes, false);
+        return bytes;
     }
 
-    private static long completeCollections() {
-        return ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .filter(collector -> isComplete(collector.getName()))
+    /** What is allocated during a cycle survives it, and is mostly garbage. */
+    private static long runCycle() {
+        if (!(ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads)) {
+            System.gc();
+            return usedNowBytes();
+        }
+        long[] ids = threads.getAllThreadIds();
+        long[] before = threads.getThreadAllocatedBytes(ids);
+        System.gc();
+        long[] after = threads.getThreadAllocatedBytes(ids);
+        long bytes = usedNowBytes();
+        // The figure of a thread that has ended is negative.
+        for (int i = 0; i < ids.length; i++) bytes -= Math.max(0, after[i] - before[i]);
+        return Math.max(0, bytes);
+    }
+
+    private long fullCollections() {
+        return collectors.stream()
+                .filter(collector -> !YOUNG.matcher(collector.getName()).matches())
                 .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                 .sum();
     }
 
-    /** In use after the last collection; 0 before the first one. */
-    long leftBytes() {
-        return usedBytes;
+    private static long usedNowBytes() {
+        Runtime runtime = Runtime.getRuntime();
+        return runtime.totalMemory() - runtime.freeMemory();
     }
 
     public long maxBytes() {
@@ -122,16 +202,11 @@ public final class Heap {
     /** In use after the last collection; in use now, if no collection has reported a figure. */
     public long usedBytes() {
         long collected = usedBytes;
-        Runtime runtime = Runtime.getRuntime();
-        return collected > 0 ? collected : runtime.totalMemory() - runtime.freeMemory();
+        return collected > 0 ? collected : usedNowBytes();
     }
 
-    /** The listener is called after each collection, on a thread of the JVM. It must not block. */
-    void subscribe(Consumer<Collected> listener) {
-        listeners.add(listener);
-    }
-
-    void unsubscribe(Consumer<Collected> listener) {
-        listeners.remove(listener);
+    /** In use after the last collection; 0 before the first one. */
+    long leftBytes() {
+        return usedBytes;
     }
 }

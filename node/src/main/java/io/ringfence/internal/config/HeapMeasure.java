@@ -22,6 +22,12 @@ final class HeapMeasure {
     /** A full collection takes about a millisecond for this many live bytes. */
     private static final long BYTES_PER_MILLI = 1 << 20;
 
+    /** Without full collections, what others leave divided by this is taken for garbage. */
+    private static final int GARBAGE_DIVISOR = 8;
+
+    /** Frequent requests would keep G1 from the mixed collections that follow its cycle. */
+    private static final long IGNORED_INTERVAL_MILLIS = 600_000;
+
     private static final long SHORT_PAUSE_MILLIS = 250;
     private static final long FULL_INTERVAL_MILLIS = 2_000;
     private static final long QUIET_INTERVAL_MILLIS = 60_000;
@@ -32,6 +38,9 @@ final class HeapMeasure {
 
     /** What the last collection of any kind left, with the garbage that it did not look at. */
     private long leftBytes;
+
+    /** What the last full collection left, unless a later one left less. */
+    private long exactBytes;
 
     private long acceptedBytes;
     private long suspectedAtMillis = NEVER;
@@ -50,7 +59,7 @@ final class HeapMeasure {
     }
 
     HeapReading reading() {
-        return new HeapReading(level, liveBytes, marks.maxBytes(), marks.fullBytes());
+        return new HeapReading(level, liveBytes, marks.maxBytes(), marks.fullBytes(), required);
     }
 
     private long suspectedBytes() {
@@ -66,12 +75,13 @@ final class HeapMeasure {
 
     /** How many more bytes the node can accept before {@link #dueAtMillis} may change. */
     long slackBytes() {
+        if (ignored) return NEVER;
         if (level.isAtLeast(HeapLevel.FULL) && !changed) return 0;
         long suspected = suspectedBytes();
         long mark = marks.nextBytes(level);
         if (suspected > mark) mark = Math.max(mark, marks.fullBytes());
         if (suspected > mark) mark = marks.urgentBytes(level);
-        return Math.max(0, mark - suspected) / ACCEPTED_FACTOR;
+        return suspected > mark ? NEVER : (mark - suspected) / ACCEPTED_FACTOR;
     }
 
     /** A collection that may have left garbage. It can lower the level, but raises none. */
@@ -80,7 +90,8 @@ final class HeapMeasure {
         acceptedBytes = 0;
         if (ignored) {
             // No better figure will come. Without an allowance, garbage would make nodes full.
-            settle(Math.max(Math.min(bytes, liveBytes) / 2, bytes - 2 * marks.stepBytes()));
+            exactBytes = Math.min(exactBytes, bytes);
+            settle(Math.max(exactBytes, bytes - bytes / GARBAGE_DIVISOR));
         } else if (bytes < liveBytes || (level == HeapLevel.ROOM && !passes(bytes))) {
             settle(bytes);
         }
@@ -90,6 +101,7 @@ final class HeapMeasure {
     /** A collection of the whole heap, whoever caused it. */
     void collectedFully(long bytes, long nowMillis) {
         leftBytes = bytes;
+        exactBytes = bytes;
         acceptedBytes = 0;
         measuredAtMillis = nowMillis;
         changed = false;
@@ -117,14 +129,17 @@ final class HeapMeasure {
     }
 
     /** Makes a collection due at once if the node may be full without knowing it. */
-    boolean requireIfSuspected() {
-        required |= !ignored && isSuspected() && suspectedBytes() > marks.fullBytes();
-        return required;
+    void requireIfSuspected() {
+        boolean unsure = marks.isOn() && !ignored && !level.isAtLeast(HeapLevel.FULL);
+        required |= unsure && suspectedBytes() > marks.fullBytes();
     }
 
     /** When to request a full collection; {@link #NEVER} while the node has room. */
     long dueAtMillis() {
-        if (required || (!ignored && suspectedBytes() > marks.urgentBytes(level))) return 0;
+        if (ignored) {
+            return level == HeapLevel.ROOM ? NEVER : measuredAtMillis + IGNORED_INTERVAL_MILLIS;
+        }
+        if (required || suspectedBytes() > marks.urgentBytes(level)) return 0;
         long wanted = Math.min(confirmAtMillis(), repeatAtMillis());
         return Math.max(wanted, paidAtMillis - (BURST - 1) * TIME_DIVISOR * pauseMillis);
     }
@@ -135,7 +150,6 @@ final class HeapMeasure {
      */
     private long confirmAtMillis() {
         if (!isSuspected()) return NEVER;
-        if (ignored) return measuredAtMillis + QUIET_INTERVAL_MILLIS;
         if (suspectedBytes() > marks.fullBytes()) return suspectedAtMillis;
         long expectedMillis = leftBytes / BYTES_PER_MILLI;
         return suspectedAtMillis + TIME_DIVISOR * Math.max(0, expectedMillis - SHORT_PAUSE_MILLIS);

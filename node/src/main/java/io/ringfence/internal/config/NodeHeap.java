@@ -14,6 +14,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /**
  * The live heap of a node, and its level (ADR 0062). It requests the collections that {@link
@@ -28,6 +29,7 @@ public final class NodeHeap implements Extension {
     private final long originNanos = System.nanoTime();
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, NodeHeap::newThread);
+    private final HeapLog log = new HeapLog(LoggerFactory.getLogger(NodeHeap.class));
     private final HeapMarks marks;
     private final HeapMeasure measure;
 
@@ -81,6 +83,20 @@ public final class NodeHeap implements Extension {
         if (acceptedBytes.addAndGet(bytes) > slackBytes) report();
     }
 
+    /** A replica has rebuilt its state from a snapshot and entries of that size. */
+    public void restored(long bytes) {
+        acceptedBytes.addAndGet(bytes / 2);
+        confirmSuspicion();
+    }
+
+    /** If the node may be full without knowing it, it measures at once, whatever that costs. */
+    public synchronized void confirmSuspicion() {
+        if (stopped) return;
+        measure.accepted(acceptedBytes.getAndSet(0), nowMillis());
+        measure.requireIfSuspected();
+        publish();
+    }
+
     /** Memory was freed, for example by a snapshot. A full node soon measures again. */
     public void freed() {
         report();
@@ -123,6 +139,7 @@ public final class NodeHeap implements Extension {
 
     private void publish() {
         reading = measure.reading();
+        log.measured(reading, nowMillis());
         slackBytes = stopped ? Long.MAX_VALUE : measure.slackBytes();
         long dueAtMillis = measure.dueAtMillis();
         if (stopped || collecting || dueAtMillis == timerAtMillis) return;
@@ -149,6 +166,7 @@ public final class NodeHeap implements Extension {
             collecting = false;
             if (stopped) return;
             acceptedBytes.set(0);
+            if (!result.complete()) log.ignored();
             measure.requested(before, result, nowMillis() - begunMillis, nowMillis());
             publish();
         }

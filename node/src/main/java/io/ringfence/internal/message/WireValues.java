@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
+import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
@@ -255,7 +256,21 @@ final class WireValues {
                         .setDiskFreeBytes(s.diskFreeBytes())
                         .setDiskBytes(s.diskBytes());
         s.page().ifPresent(record::setPage);
+        s.heap().ifPresent(heap -> record.setHeap(record(heap)));
         return record.build();
+    }
+
+    private static WireProto.LiveHeap record(HeapStatus s) {
+        return WireProto.LiveHeap.newBuilder()
+                .setLevel(s.level())
+                .setLiveBytes(s.liveBytes())
+                .setMaxBytes(s.maxBytes())
+                .setFullBytes(s.fullBytes())
+                .build();
+    }
+
+    private static HeapStatus heap(WireProto.LiveHeap r) {
+        return new HeapStatus(r.getLevel(), r.getLiveBytes(), r.getMaxBytes(), r.getFullBytes());
     }
 
     private static ProcessStatus process(WireProto.Process r) {
@@ -266,7 +281,8 @@ final class WireValues {
                 r.getHeapMaxBytes(),
                 r.getDiskFreeBytes(),
                 r.getDiskBytes(),
-                optional(r.hasPage(), r.getPage()));
+                optional(r.hasPage(), r.getPage()),
+                r.hasHeap() ? Optional.of(heap(r.getHeap())) : Optional.empty());
     }
 
     private static WireProto.Failover record(Failover failover) {

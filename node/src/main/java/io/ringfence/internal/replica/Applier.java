@@ -138,6 +138,10 @@ final class Applier<S, C, R> {
                                                         () -> resume(state, snapshot, failure))));
     }
 
+    boolean isRestoring() {
+        return waiting.isPresent();
+    }
+
     /** False if the state has been reset or restored since. */
     boolean isCurrent(long expected) {
         return expected == generation;

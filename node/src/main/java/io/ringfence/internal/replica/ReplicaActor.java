@@ -98,7 +98,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final OperatorReports reports;
     private final Retention retention;
     private final SkippedSnapshots skipped;
-    private final NodeHeap heap;
+    private final HeapReports heap;
     private VolatileState volatileState = VolatileState.NONE;
     private ReplicaClock clock = ReplicaClock.NONE;
 
@@ -165,7 +165,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 new RemovalDetector(shared, siblings.router(), Rosters.mayJoin(config), reader);
         this.retention = storage.retention(config);
         this.skipped = SkippedSnapshots.of(config);
-        this.heap = NodeHeap.of(context.getSystem());
+        this.heap = new HeapReports(NodeHeap.of(context.getSystem()));
         this.rules = rules(shared, reader);
     }
 
@@ -212,8 +212,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         ReplicaState after = state.replay(event);
         written = after;
         retention.onFolded(state);
-        if (event instanceof Event.EntriesAppended e) heap.accepted(e.entries());
-        else if (event instanceof Event.SnapshotTaken) heap.freed();
+        heap.folded(event);
         reports.folded(event, after);
         return after;
     }
@@ -354,7 +353,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     /** Proves ownership first: a process that was superseded during a pause must not respond. */
     private void respond(ActorRef<LeaderMessage> to, Response answer) {
-        Response measured = answer instanceof Response.Appended m ? m.with(heap.reading()) : answer;
+        Response measured =
+                heap.addTo(answer, applier.isRestoring() ? written.snapshot() : Optional.empty());
         Response timed = clock.addTo(measured, shared.timers().moment());
         storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(timed)));
     }
@@ -376,6 +376,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private void onRestored(ReplicaState state, Restored m) {
         if (!applier.isCurrent(m.generation())) return;
         m.resume().run();
+        heap.restored(state);
         publish(state);
         context.getLog()
                 .info("{}: restored the state from snapshot {}", shared.replica(), m.snapshot());
@@ -440,6 +441,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         applier.reset();
         Decision decision = rules.on(state, volatileState, new Local.Recovered());
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));
+        if (state.snapshot().isEmpty()) heap.restored(state);
         publish(state);
         context.getLog().info("recovered: {}", ReplicaLines.replica(state, volatileState));
         // Responses carry the incarnation, so the inbox stays closed until there is one.

@@ -66,7 +66,7 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
         this.shared = shared;
         this.replica = replica;
         String node = Cluster.get(context.getSystem()).selfMember().address().toString();
-        ThisProcess process = ThisProcess.of(context.getSystem().settings().config());
+        ThisProcess process = ThisProcess.of(context.getSystem());
         this.statusMapper = new ReplicaStatusMapper(shared, node, process);
     }
 

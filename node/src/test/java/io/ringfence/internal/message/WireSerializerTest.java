@@ -11,6 +11,7 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.SerializerWithStringManifest;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Failover;
+import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Outcome;
@@ -243,7 +244,15 @@ class WireSerializerTest {
     }
 
     private static ProcessStatus process() {
-        return new ProcessStatus("0.1.0", 1, 2, 3, 4, 5, Optional.of("http://h:8081/"));
+        return new ProcessStatus(
+                "0.1.0",
+                1,
+                2,
+                3,
+                4,
+                5,
+                Optional.of("http://h:8081/"),
+                Optional.of(new HeapStatus(3, 6, 7, 8)));
     }
 
     @Test

@@ -66,6 +66,9 @@ final class LeaderReadiness {
             waitOrHandOver(step, obstacle.get());
         } else if (initialState.isEmpty() && r.log().version() == 0) {
             waitFor(step, LeaderVersions.missingVersions(step));
+        } else if (here.heap().reading().measuring()) {
+            // Otherwise each restart of a full node would let the state grow further (ADR 0062).
+            waitFor(step, step.localReplica() + " is loading its state, or measuring its heap");
         } else if (r.ahead().isPresent()) {
             serve(step);
         }

@@ -6,7 +6,6 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
-import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
@@ -129,8 +128,7 @@ public record Progress(
     }
 
     Progress measured(HeapReading reading, long now) {
-        boolean room = reading.level() == HeapLevel.ROOM;
-        if (room && heap.reading().level() == HeapLevel.ROOM) return this;
+        if (reading.hasRoom() && heap.reading().hasRoom()) return this;
         return ProgressBuilder.builder(this).heap(new GroupHeap.Reported(reading, now)).build();
     }
 

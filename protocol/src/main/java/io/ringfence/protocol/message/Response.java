@@ -221,7 +221,7 @@ public sealed interface Response extends Message {
 
         /** A node with room sends no figures. */
         public Appended with(HeapReading now) {
-            if (now.level() == HeapLevel.ROOM) return this;
+            if (now.hasRoom()) return this;
             return new Appended(from, term, leader, stream, match, round, report, clock, now);
         }
     }

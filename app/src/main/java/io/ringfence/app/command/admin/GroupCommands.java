@@ -5,6 +5,7 @@ import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.machines.TimestampCommand;
 import java.time.Duration;
@@ -27,10 +28,14 @@ public final class GroupCommands {
         @Override
         public Integer call() {
             JsonNode health = sendForJson(client().request("/health/ready"));
+            String warning = Table.plain(health.path("warning").asText(""));
+            long epoch = health.path("epoch").asLong();
             return printResult(
                     health,
-                    "%s is healthy, in epoch %d"
-                            .formatted(client().url(), health.path("epoch").asLong()));
+                    warning.isEmpty()
+                            ? "%s is healthy, in epoch %d".formatted(client().url(), epoch)
+                            : "%s serves in epoch %d, but %s"
+                                    .formatted(client().url(), epoch, warning));
         }
     }
 

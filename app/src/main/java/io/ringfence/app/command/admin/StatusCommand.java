@@ -86,6 +86,7 @@ public final class StatusCommand extends ClientCommand {
         for (JsonNode r : replicas) {
             for (String remark : remarks(r)) lines.add(r.path("replica").asText() + ": " + remark);
         }
+        for (JsonNode r : replicas) heap(r.path("heap")).ifPresent(lines::add);
         lines.addAll(clocks(cluster.path("clock")));
         String rules = cluster.path("rules").path("summary").asText("");
         if (!rules.isEmpty()) lines.add(rules);
@@ -93,6 +94,21 @@ public final class StatusCommand extends ClientCommand {
                 .filter(message -> lines.stream().noneMatch(line -> line.contains(message)))
                 .ifPresent(lines::add);
         return lines;
+    }
+
+    /** Empty while the node has room. */
+    private static Optional<String> heap(JsonNode heap) {
+        String warning = Table.plain(heap.path("warning").asText(""));
+        if (warning.isEmpty()) return Optional.empty();
+        return Optional.of(
+                String.format(
+                        Locale.ROOT,
+                        "warning: %s (%.0f of %.0f MiB). Above %.0f MiB the group rejects commands"
+                                + " that add data: delete data, or raise -Xmx",
+                        warning,
+                        heap.path("liveBytes").asLong() / MIB,
+                        heap.path("maxBytes").asLong() / MIB,
+                        heap.path("fullBytes").asLong() / MIB));
     }
 
     /** Empty without a leader, and if the node or the leader runs an earlier build. */

@@ -67,6 +67,20 @@ class StatusCommandTest {
     }
 
     @Test
+    void aHeapAboveAMarkIsShown() throws Exception {
+        assertThat(
+                        remarks(
+                                """
+                                {'replica': 'r1', 'heap': {'liveBytes': 54525952, 'maxBytes': 104857600,
+                                 'fullBytes': 73400320, 'warning': 'r1 has used 52 % of its heap'}}
+                                """))
+                .containsExactly(
+                        "warning: r1 has used 52 % of its heap (52 of 100 MiB). Above 70 MiB the"
+                            + " group rejects commands that add data: delete data, or raise -Xmx");
+        assertThat(remarks("{'replica': 'r1', 'heap': {'level': 0, 'warning': null}}")).isEmpty();
+    }
+
+    @Test
     void aFailedSnapshotIsShown() throws Exception {
         assertThat(remarks("{'replica': 'r1', 'snapshotFailure': {'reason': 'it is unreadable'}}"))
                 .containsExactly("r1: it is unreadable");

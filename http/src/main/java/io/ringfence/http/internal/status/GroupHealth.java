@@ -8,6 +8,7 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,8 @@ record GroupHealth(State state, String summary, List<String> missing) {
                     .degradedBy("Snapshots fail", failingSnapshots(replicas))
                     .degradedBy("Outboxes are blocked", DeliveryHealth.blockedOutboxes(replicas))
                     .degradedBy("Tasks have not returned", DeliveryHealth.overdueTasks(replicas))
-                    .warning(clock(replicas).map(ClockStatus::warnings).orElse(List.of()));
+                    .full(heaps(replicas, true))
+                    .warning(warnings(replicas));
         }
         if (serving instanceof ServingState.NotServing s) return notServing(s, List.of());
         String waits = "The group serves. The replica on this node is not a member yet";
@@ -122,7 +124,34 @@ record GroupHealth(State state, String summary, List<String> missing) {
         return new GroupHealth(State.DEGRADED, longer.replace("Healthy:", "Degraded:"), missing);
     }
 
-    /** A wrong clock stops nothing, so the state stays. */
+    /** A sentence for each node that is full, or else for each that is filling up. */
+    private static List<String> heaps(List<ReplicaStatus> replicas, boolean full) {
+        return replicas.stream()
+                .flatMap(
+                        each ->
+                                each
+                                        .heap()
+                                        .filter(heap -> heap.isFull() == full)
+                                        .flatMap(heap -> heap.warning(each.replica()))
+                                        .stream())
+                .toList();
+    }
+
+    /** Comes first in the summary, because clients notice it. */
+    private GroupHealth full(List<String> nodes) {
+        if (nodes.isEmpty() || state.compareTo(State.DEGRADED) > 0) return this;
+        String replicas = summary.substring(summary.indexOf(": ") + 2);
+        String cause = String.join("; ", nodes) + ". Commands that add data are rejected. ";
+        return new GroupHealth(State.DEGRADED, "Degraded: " + cause + replicas, missing);
+    }
+
+    private static List<String> warnings(List<ReplicaStatus> replicas) {
+        List<String> all = new ArrayList<>(heaps(replicas, false));
+        clock(replicas).map(ClockStatus::warnings).ifPresent(all::addAll);
+        return all;
+    }
+
+    /** A wrong clock and a heap that is filling up stop nothing, so the state stays. */
     private GroupHealth warning(List<String> warnings) {
         if (warnings.isEmpty()) return this;
         return new GroupHealth(

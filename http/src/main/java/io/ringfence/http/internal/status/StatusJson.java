@@ -5,6 +5,7 @@ import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.FailoverBound;
 import io.ringfence.GroupRules;
+import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
@@ -86,6 +87,7 @@ public final class StatusJson {
         json.put("reachable", s.reachable());
         json.put("ageMillis", s.ageMillis());
         json.put("process", s.process().map(StatusJson::of).orElse(null));
+        json.put("heap", s.heap().map(heap -> of(heap, s.replica())).orElse(null));
         json.put("rules", s.rules().map(StatusJson::of).orElse(null));
         s.clock().ifPresent(clock -> json.put("clock", of(clock)));
         s.effects()
@@ -188,6 +190,17 @@ public final class StatusJson {
         json.put("diskFreeBytes", process.diskFreeBytes());
         json.put("diskBytes", process.diskBytes());
         json.put("page", process.page().orElse(null));
+        return json;
+    }
+
+    private static Map<String, Object> of(HeapStatus heap, String replica) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("level", heap.level());
+        json.put("full", heap.isFull());
+        json.put("liveBytes", heap.liveBytes());
+        json.put("maxBytes", heap.maxBytes());
+        json.put("fullBytes", heap.fullBytes());
+        json.put("warning", heap.warning(replica).orElse(null));
         return json;
     }
 

@@ -12,6 +12,7 @@ import io.ringfence.protocol.ServingState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -100,21 +101,22 @@ public final class StatusRoutes {
     private static Response ready(ServingState.Serving serving, ReplicaStatus status) {
         Readiness readiness = Readiness.of(serving, status);
         return readiness.ready()
-                ? served(serving)
+                ? served(serving, status.heap().flatMap(heap -> heap.warning(status.replica())))
                 : Problem.notServing(readiness.reason()).response();
     }
 
-    private static Response served(ServingState.Serving serving) {
+    private static Response served(ServingState.Serving serving, Optional<String> warning) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("ready", true);
         body.put("epoch", serving.epoch().value());
+        warning.ifPresent(text -> body.put("warning", text));
         return Json.response(200, body);
     }
 
     /** Whether this node can serve requests, if only by forwarding them. */
     private CompletionStage<Response> serving() {
         ServingState serving = group.serving();
-        if (serving instanceof ServingState.Serving s) return answer(served(s));
+        if (serving instanceof ServingState.Serving s) return answer(served(s, Optional.empty()));
         if (serving instanceof ServingState.NotServing s) {
             return answer(Problem.notServing(s.reason()).response());
         }

@@ -145,6 +145,30 @@ class GroupHealthTest {
     }
 
     @Test
+    void aHeapThatFillsUpIsAWarningAndAFullOneDegrades() {
+        ReplicaStatus filling = Replicas.withHeap(R2, 1, 52);
+        assertHealth(
+                List.of(Replicas.withHeap(R1, 0, 49), filling, R3),
+                State.HEALTHY,
+                "Healthy: 3 of 3 replicas, 1 may fail. Warning: r2 has used 52 % of its heap");
+        assertHealth(
+                List.of(Replicas.withHeap(R1, 3, 71), filling, R3),
+                State.DEGRADED,
+                "Degraded: r1 is full: it has used 71 % of its heap. Commands that add data are"
+                        + " rejected. 3 of 3 replicas, 1 may fail. Warning: r2 has used 52 % of its"
+                        + " heap");
+    }
+
+    @Test
+    void theLastHeapOfAStoppedNodeIsNotShown() {
+        assertHealth(
+                List.of(R1, R2, Replicas.withHeap(Replicas.unreachable("r3", 9_000), 3, 71)),
+                State.DEGRADED,
+                "Degraded: 2 of 3 replicas, one more loss stops writes",
+                "r3");
+    }
+
+    @Test
     void whileTheVotersChangeBothMajoritiesAreNeeded() {
         Members members =
                 new Members(Replicas.voters("r1", "r2", "r3"), Replicas.voters("r1"), none());

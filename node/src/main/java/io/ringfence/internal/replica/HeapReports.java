@@ -1,0 +1,54 @@
+package io.ringfence.internal.replica;
+
+import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.protocol.LeaderId;
+import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.HeapReading;
+import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaState;
+import java.util.Optional;
+
+/** Tells the node's heap what a replica adds to it, and tells leaders the level (ADR 0062). */
+final class HeapReports {
+    /** A state is taken to be at most this many times as large as its snapshot. */
+    private static final int EXPANSION_MAX = 32;
+
+    private final NodeHeap heap;
+
+    /** The last leader on this node for which the heap was measured. */
+    private LeaderId measuredFor = LeaderId.SPENT;
+
+    HeapReports(NodeHeap heap) {
+        this.heap = heap;
+    }
+
+    void folded(Event event) {
+        if (event instanceof Event.EntriesAppended e) heap.accepted(e.entries());
+        else if (event instanceof Event.SnapshotTaken) heap.freed();
+    }
+
+    void restored(ReplicaState state) {
+        heap.restored(state.snapshot().map(Snapshot::bytes).orElse(0L) + state.log().sizeBytes());
+    }
+
+    /**
+     * Adds the reading to an acknowledgement.
+     *
+     * @param restoring the snapshot that the state machine is still reading, if any
+     */
+    Response addTo(Response response, Optional<Snapshot> restoring) {
+        if (!(response instanceof Response.Appended m)) return response;
+        if (!m.leader().replica().equals(m.from().replica())) return m.with(heap.reading());
+        if (!m.leader().equals(measuredFor)) {
+            measuredFor = m.leader();
+            heap.confirmSuspicion();
+        }
+        HeapReading now = heap.reading();
+        boolean mayFill =
+                restoring.isPresent()
+                        && now.fullBytes() > 0
+                        && restoring.get().bytes() > now.fullBytes() / EXPANSION_MAX;
+        return m.with(mayFill ? now.whileMeasuring() : now);
+    }
+}
