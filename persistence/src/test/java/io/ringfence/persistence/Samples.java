@@ -31,6 +31,8 @@ import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.ClockReading;
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
@@ -295,6 +297,10 @@ public final class Samples {
                 "Appended-clock",
                 ((Response.Appended) all.get("Appended"))
                         .with(new ClockReading(clock.wallMillis(), OptionalLong.empty())));
+        all.put(
+                "Appended-heap",
+                ((Response.Appended) all.get("Appended"))
+                        .with(new HeapReading(HeapLevel.FULL, 370 << 20, 512 << 20, 358 << 20)));
         all.put(
                 "Appended-restoring",
                 new Response.Appended(

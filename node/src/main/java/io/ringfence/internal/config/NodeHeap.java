@@ -80,6 +80,10 @@ public final class NodeHeap implements Extension {
     public void accepted(List<Entry> entries) {
         long bytes = 0;
         for (Entry entry : entries) bytes += entry.sizeBytes();
+        accepted(bytes);
+    }
+
+    void accepted(long bytes) {
         if (acceptedBytes.addAndGet(bytes) > slackBytes) report();
     }
 

@@ -311,6 +311,10 @@ public final class LeaderFixture {
 
     /** The replica acknowledges all entries, and its node has used 384 of 512 MiB. */
     LeaderFixture heap(ReplicaId from, HeapLevel level) {
+        return heap(from, new HeapReading(level, 384 << 20, 512 << 20, 358 << 20));
+    }
+
+    LeaderFixture heap(ReplicaId from, HeapReading reading) {
         StreamId stream = progress(from).stream();
         Index last = Index.of(lastIndex());
         return on(
@@ -322,7 +326,7 @@ public final class LeaderFixture {
                                 last,
                                 Round.ZERO,
                                 Report.NONE)
-                        .with(new HeapReading(level, 384 << 20, 512 << 20, 358 << 20)));
+                        .with(reading));
     }
 
     LeaderFixture deciding(SpeculativeState ahead) {

@@ -1,0 +1,96 @@
+package io.ringfence.internal.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.protocol.message.HeapLevel;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Fills and empties a real heap, in a JVM for each collector. */
+class CollectorsTest {
+    private static final int PIECE_BYTES = 10_000;
+    private static final long DEADLINE_NANOS = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
+
+    /** The garbage is stored here, so that the compiler cannot remove it. */
+    static volatile byte[] garbage;
+
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:+UseG1GC", "-XX:+UseSerialGC"})
+    void aHeapWarnsFillsAndHasRoomAgain(String options) throws IOException {
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-Xmx64m",
+                                "-XX:TieredStopAtLevel=1"));
+        words.addAll(List.of(options.split(" ", -1)));
+        words.addAll(List.of("-cp", System.getProperty("java.class.path"), getClass().getName()));
+        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+
+        assumeThat(output).doesNotContain("not supported", "Unrecognized VM option");
+        assertThat(output)
+                .containsSubsequence(
+                        "the heap is filling up",
+                        "this node is full",
+                        "this node is no longer full",
+                        "stopped without a thread");
+        assertThat(output.contains("ignores requests")).isEqualTo(options.contains("Explicit"));
+    }
+
+    @Tag("release")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-XX:+UseParallelGC",
+                "-XX:+UseZGC",
+                "-XX:+UseShenandoahGC",
+                "-XX:+UseG1GC -XX:+DisableExplicitGC",
+                "-XX:+UseSerialGC -XX:+DisableExplicitGC",
+                "-XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent"
+            })
+    void alsoWithOtherCollectorsAndWithoutFullCollections(String options) throws IOException {
+        aHeapWarnsFillsAndHasRoomAgain(options);
+    }
+
+    public static void main(String[] arguments) throws InterruptedException {
+        NodeHeap heap = new NodeHeap(ConfigFactory.parseString("ringfence.heap.full = 70%"));
+        heap.start();
+        List<byte[]> state = new ArrayList<>();
+        until(
+                () -> {
+                    for (int i = 0; i < 10; i++) state.add(new byte[PIECE_BYTES]);
+                    heap.accepted(10 * PIECE_BYTES);
+                    return heap.level().isAtLeast(HeapLevel.FULL);
+                });
+        for (int i = 0; i < state.size(); i++) if (i % 4 > 0) state.set(i, null);
+        heap.freed();
+        until(() -> !heap.level().isAtLeast(HeapLevel.FULL));
+        heap.stop();
+        until(
+                () ->
+                        Thread.getAllStackTraces().keySet().stream()
+                                .noneMatch(thread -> thread.getName().equals("ringfence-heap")));
+        System.out.println("stopped without a thread, after " + state.size() + " pieces");
+    }
+
+    /** Makes garbage meanwhile, as a node does. */
+    private static void until(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - DEADLINE_NANOS > 0) throw new AssertionError("timed out");
+            for (int i = 0; i < 40; i++) garbage = new byte[PIECE_BYTES];
+            TimeUnit.MILLISECONDS.sleep(3);
+        }
+    }
+}

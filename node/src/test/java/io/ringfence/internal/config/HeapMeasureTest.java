@@ -1,0 +1,173 @@
+package io.ringfence.internal.config;
+
+import static io.ringfence.protocol.message.HeapLevel.CRITICAL;
+import static io.ringfence.protocol.message.HeapLevel.FULL;
+import static io.ringfence.protocol.message.HeapLevel.GIVING_BACK;
+import static io.ringfence.protocol.message.HeapLevel.ROOM;
+import static io.ringfence.protocol.message.HeapLevel.WARNING;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.protocol.message.HeapLevel;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A heap of 100 MB, so that a megabyte is a percent. */
+class HeapMeasureTest {
+    private static final long MB = 1_000_000;
+    private static final long PAUSE_MILLIS = 100;
+
+    private HeapMeasure measure = new HeapMeasure(marks("70%", 100));
+    private long now;
+
+    private static HeapMarks marks(String setting, long megabytes) {
+        return HeapMarks.of(
+                ConfigFactory.parseMap(Map.of("ringfence.heap.full", setting)), megabytes * MB);
+    }
+
+    private HeapLevel level() {
+        return measure.reading().level();
+    }
+
+    private boolean isDue() {
+        return measure.dueAtMillis() <= now;
+    }
+
+    private HeapLevel requested(long megabytes, boolean complete) {
+        now += PAUSE_MILLIS;
+        measure.requested(level(), new Heap.Collected(megabytes * MB, complete), PAUSE_MILLIS, now);
+        return level();
+    }
+
+    private HeapLevel live(int megabytes) {
+        return requested(megabytes, true);
+    }
+
+    @Test
+    void aLevelBeginsAboveItsMarkAndEndsFivePercentBelow() {
+        assertThat(IntStream.of(50, 51, 60, 61, 70, 71, 80, 81).mapToObj(this::live))
+                .containsExactly(
+                        ROOM, WARNING, WARNING, GIVING_BACK, GIVING_BACK, FULL, FULL, CRITICAL);
+        assertThat(IntStream.of(76, 75, 66, 65, 56, 55, 46, 45).mapToObj(this::live))
+                .containsExactly(
+                        CRITICAL, FULL, FULL, GIVING_BACK, GIVING_BACK, WARNING, WARNING, ROOM);
+    }
+
+    @Test
+    void theSettingMovesAllMarksAndKeepsThemWithinTheHeap() {
+        assertThat(marks("35 %", 100).bytes(WARNING)).isEqualTo(25 * MB);
+        assertThat(marks("35%", 100).bytes(CRITICAL)).isEqualTo(40 * MB);
+        assertThat(marks("90%", 100).urgentBytes(FULL)).isBetween(91 * MB, 95 * MB);
+        for (String invalid : new String[] {"70", "0.7", "9%", "91%", "100%", "on", ""}) {
+            assertThatThrownBy(() -> marks(invalid, 100))
+                    .isInstanceOf(ConfigException.BadValue.class)
+                    .hasMessageContaining("ringfence.heap.full")
+                    .hasMessageContaining("such as 70%");
+        }
+    }
+
+    @Test
+    void withTheMarksOffNothingIsRequested() {
+        measure = new HeapMeasure(marks("off", 100));
+        measure.collectedPartly(99 * MB, now);
+        measure.requireIfSuspected();
+        assertThat(measure.dueAtMillis()).isEqualTo(HeapMeasure.NEVER);
+        assertThat(level()).isEqualTo(ROOM);
+        assertThat(measure.reading().fullBytes()).isZero();
+    }
+
+    @Test
+    void aNodeWithRoomRequestsNothingUntilItsWritesCouldPassAMark() {
+        measure.collectedPartly(30 * MB, now);
+        assertThat(measure.slackBytes()).isEqualTo(10 * MB);
+        measure.accepted(10 * MB, now);
+        measure.requireIfSuspected();
+        assertThat(measure.dueAtMillis()).isEqualTo(HeapMeasure.NEVER);
+        measure.accepted(1, now);
+        assertThat(isDue()).isTrue();
+    }
+
+    @Test
+    void garbageRaisesNoLevel() {
+        measure.collectedPartly(95 * MB, now);
+        assertThat(level()).isEqualTo(ROOM);
+        assertThat(isDue()).isTrue();
+        assertThat(live(30)).isEqualTo(ROOM);
+        assertThat(measure.dueAtMillis()).isEqualTo(HeapMeasure.NEVER);
+    }
+
+    @Test
+    void falseAlarmsTakeOnePercentOfTheTimeUnlessTheyAreUrgent() {
+        int collections = 0;
+        for (; now < 1_000_000; now += 10) {
+            measure.collectedPartly(75 * MB, now);
+            if (!isDue()) continue;
+            live(40);
+            collections++;
+        }
+        assertThat(collections).isBetween(100, 104);
+        live(40);
+        measure.collectedPartly(80 * MB, now);
+        assertThat(isDue()).isFalse();
+        measure.accepted(1, now);
+        assertThat(isDue()).isTrue();
+    }
+
+    @Test
+    void aLargeHeapGivesItsCollectorTimeBeforeALongPauseForAWarning() {
+        measure = new HeapMeasure(marks("70%", 8_000));
+        measure.collectedPartly(4_400 * MB, now);
+        assertThat(measure.dueAtMillis()).isBetween(300_000L, 500_000L);
+        measure.collectedPartly(2_000 * MB, now);
+        assertThat(measure.dueAtMillis()).isEqualTo(HeapMeasure.NEVER);
+        measure.collectedPartly(5_700 * MB, now);
+        assertThat(isDue()).isTrue();
+    }
+
+    @Test
+    void aFullNodeMeasuresAgainSoonAfterAChangeAndRarelyWithout() {
+        live(72);
+        assertThat(measure.dueAtMillis()).isEqualTo(now + 60_000);
+        assertThat(measure.slackBytes()).isZero();
+        measure.accepted(0, now);
+        assertThat(measure.dueAtMillis()).isEqualTo(now + 2_000);
+    }
+
+    @Test
+    void anOrdinaryCollectionThatLeavesLessEndsALevel() {
+        live(72);
+        measure.collectedPartly(64 * MB, now);
+        assertThat(level()).isEqualTo(GIVING_BACK);
+    }
+
+    @Test
+    void aNewLeaderMeasuresWhateverItCosts() {
+        for (int i = 0; i < 10; i++) live(40);
+        measure.collectedPartly(75 * MB, now);
+        assertThat(isDue()).isFalse();
+        measure.requireIfSuspected();
+        assertThat(isDue()).isTrue();
+        assertThat(measure.reading().measuring()).isTrue();
+        assertThat(live(74)).isEqualTo(FULL);
+        assertThat(measure.reading().measuring()).isFalse();
+    }
+
+    @Test
+    void ifTheJvmIgnoresTheRequestTheSuspicionCountsWithAnAllowanceForGarbage() {
+        assertThat(requested(75, false)).isEqualTo(GIVING_BACK);
+        measure.collectedPartly(81 * MB, now);
+        assertThat(level()).isEqualTo(FULL);
+        measure.requireIfSuspected();
+        assertThat(isDue()).isFalse();
+        measure.collectedPartly(74 * MB, now);
+        assertThat(level()).isEqualTo(GIVING_BACK);
+
+        // The JVM's own full collection needs no allowance.
+        measure.collectedFully(71 * MB, now);
+        measure.collectedPartly(72 * MB, now);
+        assertThat(level()).isEqualTo(FULL);
+    }
+}
