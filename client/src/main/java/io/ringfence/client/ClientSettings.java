@@ -46,8 +46,17 @@ public final class ClientSettings {
         return new ClientSettings(all, Optional.empty(), Optional.empty(), TIMEOUT, true);
     }
 
-    /** Sets the bearer token that the nodes require. */
+    /**
+     * Sets the bearer token that the nodes require.
+     *
+     * @throws IllegalArgumentException if the text cannot be sent, or is what a failed lookup of a
+     *     secret returns: null, or a word such as "null"
+     */
     public ClientSettings withToken(String bearerToken) {
+        if (bearerToken == null || bearerToken.matches("(?i)null|nil|none|undefined")) {
+            throw new IllegalArgumentException(
+                    "null, nil, none and undefined are not tokens: check the lookup of the secret");
+        }
         if (!bearerToken.matches("[\\x21-\\x7e]+")) {
             throw new IllegalArgumentException("a token is one word of visible ASCII characters");
         }

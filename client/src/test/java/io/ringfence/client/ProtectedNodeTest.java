@@ -83,6 +83,8 @@ class ProtectedNodeTest {
 
     @Test
     void invalidSettingsAreRejected() {
+        assertThatThrownBy(() -> settings().withToken(null)).hasMessageContaining("lookup");
+        assertThatThrownBy(() -> settings().withToken("null")).hasMessageContaining("lookup");
         assertThatThrownBy(() -> settings().withToken("two words"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("two words");

@@ -1,15 +1,17 @@
 package io.ringfence.http;
 
 import io.ringfence.http.internal.token.Account;
+import io.ringfence.http.internal.token.TokenDamage;
+import io.ringfence.http.internal.token.TokenFile;
 import io.ringfence.http.internal.token.TokenLine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The bearer tokens that a node accepts (RFC 6750), each with its name and rights. A server reads
@@ -19,29 +21,50 @@ import java.util.Optional;
 public final class Token {
     private final List<TokenLine> lines;
     private final Optional<Path> file;
+    private final Optional<TokenFile> content;
 
-    private Token(List<TokenLine> lines, Optional<Path> file) {
+    private Token(List<TokenLine> lines, Optional<Path> file, Optional<TokenFile> content) {
         this.lines = List.copyOf(lines);
         this.file = file;
+        this.content = content;
     }
 
     /**
      * A single unrestricted token.
      *
-     * @throws IllegalArgumentException if the text is not a valid bearer token
+     * @throws IllegalArgumentException if the text is not a valid bearer token, or is what a failed
+     *     lookup of a secret returns: null, or a word such as "null"
      */
     public static Token of(String text) {
-        return new Token(List.of(TokenLine.unrestricted(text, "token")), Optional.empty());
+        return new Token(
+                List.of(TokenLine.unrestricted(text, "token")), Optional.empty(), Optional.empty());
     }
 
     /**
      * Reads a file with one token per line, as {@code docs/operate/security.md} describes.
      *
-     * @throws IllegalArgumentException if the file is unreadable, invalid or without tokens
+     * @throws IllegalArgumentException if the file is unreadable, invalid or without tokens, or
+     *     looks cut or wrapped
      */
     public static Token read(Path file) {
+        return read(file, Optional.empty());
+    }
+
+    private static Token read(Path file, Optional<TokenFile> earlier) {
+        TokenFile content = parse(file);
         try {
-            return new Token(parse(TextFile.read(file)), Optional.of(file));
+            TokenDamage.check(content);
+            earlier.ifPresent(before -> TokenDamage.checkChange(before, content));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "the token file " + file + " looks damaged: " + e.getMessage(), e);
+        }
+        return new Token(content.tokens(), Optional.of(file), Optional.of(content));
+    }
+
+    private static TokenFile parse(Path file) {
+        try {
+            return TokenFile.parse(TextFile.read(file));
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException("there is no token file " + file, e);
         } catch (IOException e) {
@@ -53,30 +76,22 @@ public final class Token {
         }
     }
 
-    private static List<TokenLine> parse(String text) {
-        List<TokenLine> lines = new ArrayList<>();
-        int number = 0;
-        for (String line : text.lines().map(String::strip).toList()) {
-            number++;
-            if (line.isEmpty() || line.startsWith("#")) continue;
-            try {
-                add(TokenLine.parse(line, number), lines);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
-            }
-        }
-        if (lines.isEmpty()) throw new IllegalArgumentException("write one token on each line");
-        return lines;
+    /**
+     * Like {@link #read(Path)}, and also refuses what looks like a damaged form of these tokens.
+     *
+     * @hidden
+     */
+    public Token readAgain() {
+        return read(file.orElseThrow(), content);
     }
 
-    private static void add(TokenLine line, List<TokenLine> lines) {
-        for (TokenLine earlier : lines) {
-            boolean alike = earlier.account().unrestricted() && line.account().unrestricted();
-            if (earlier.secret().equals(line.secret()) && !alike) {
-                throw new IllegalArgumentException("an earlier line has the same token");
-            }
-        }
-        lines.add(line);
+    /**
+     * The number of a last line that may have been cut, although it looks complete.
+     *
+     * @hidden
+     */
+    public OptionalInt doubtfulLine() {
+        return content.map(TokenDamage::doubtfulLine).orElse(OptionalInt.empty());
     }
 
     /**

@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -69,6 +70,26 @@ class TlsFilesTest {
         Path certificate = node.certificate();
         assertRefused(
                 new PemFiles(certificate, certificate), certificate + " holds no private key");
+    }
+
+    @Test
+    void aCutFileIsRefusedOrHasFewerCertificates() throws IOException {
+        String both =
+                Files.readString(authority.certificate()) + Files.readString(other.certificate());
+        List<X509Certificate> whole = Pem.certificates(written("both.pem", both));
+        for (int length = 0; length < both.length(); length += 7) {
+            try {
+                Path cut = written("cut.pem", both.substring(0, length));
+                assertThat(Pem.certificates(cut)).isSubsetOf(whole);
+            } catch (TlsException e) {
+                assertThat(e).hasMessageContaining("cut.pem holds no certificate");
+            }
+        }
+        String key = Files.readString(node.key()).strip();
+        for (int length = 0; length < key.length(); length += 7) {
+            Path cut = written("cut.key", key.substring(0, length));
+            assertRefused(() -> Pem.privateKey(cut), "cut.key holds no private key");
+        }
     }
 
     @Test

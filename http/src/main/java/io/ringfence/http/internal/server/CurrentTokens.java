@@ -1,8 +1,8 @@
 package io.ringfence.http.internal.server;
 
 import io.ringfence.http.Token;
-import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +20,7 @@ public final class CurrentTokens {
     public CurrentTokens(Token first) {
         this.current = checked(first);
         this.lastRead = first;
+        warnIfDoubtful();
     }
 
     /** See {@link SessionIds} for the reason. */
@@ -36,21 +37,36 @@ public final class CurrentTokens {
 
     /**
      * Reads the file, and returns whether the valid tokens changed. A change applies only after it
-     * was read twice, because a half-written line grants more rights than the complete line.
+     * was read twice, because a file that is being written may lack its last lines.
      */
     public boolean reload() {
-        Optional<Token> read = current.file().flatMap(this::read);
         Token before = lastRead;
-        lastRead = read.orElse(current);
-        if (lastRead.hasSameLines(current) || !lastRead.hasSameLines(before)) return false;
+        lastRead = read().orElse(current);
+        boolean changed = !lastRead.hasSameLines(current);
+        if (changed && !lastRead.hasSameLines(before)) return false;
+        // Also without a change, so that the next read is compared with the latest comments.
         current = lastRead;
-        LOG.info("read the changed token file {}", current.file().orElseThrow());
-        return true;
+        if (changed) {
+            LOG.info("read the changed token file {}", current.file().orElseThrow());
+            warnIfDoubtful();
+        }
+        return changed;
     }
 
-    private Optional<Token> read(Path file) {
+    private void warnIfDoubtful() {
+        OptionalInt line = current.doubtfulLine();
+        if (line.isEmpty()) return;
+        LOG.warn(
+                "line {} of the token file {} has no line break; check that the line is complete,"
+                        + " and add one",
+                line.getAsInt(),
+                current.file().orElseThrow());
+    }
+
+    private Optional<Token> read() {
+        if (current.file().isEmpty()) return Optional.empty();
         try {
-            Token read = checked(Token.read(file));
+            Token read = checked(current.readAgain());
             lastError = "";
             return Optional.of(read);
         } catch (IllegalArgumentException e) {

@@ -8,7 +8,11 @@ import java.util.regex.Pattern;
 public record TokenLine(String secret, Account account) {
     private static final Pattern SECRET = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
     private static final Pattern NAME = Pattern.compile("name=[A-Za-z0-9._@-]{1,64}");
-    private static final String ALL = "all";
+
+    /** What scripts and templates print for a secret that they did not find. */
+    private static final Pattern NO_VALUE = Pattern.compile("(?i)null|nil|none|undefined");
+
+    static final String ALL = "all";
 
     /**
      * @throws IllegalArgumentException if the secret is not a valid bearer token
@@ -50,6 +54,10 @@ public record TokenLine(String secret, Account account) {
     }
 
     private static String checked(String secret) {
+        if (secret == null || NO_VALUE.matcher(secret).matches()) {
+            throw new IllegalArgumentException(
+                    "null, nil, none and undefined are not tokens: check the lookup of the secret");
+        }
         if (SECRET.matcher(secret).matches()) return secret;
         throw new IllegalArgumentException(
                 "a token is one word of letters, digits and - . _ ~ + /, and = at its end");
