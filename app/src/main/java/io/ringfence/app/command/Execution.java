@@ -47,9 +47,13 @@ public final class Execution {
         String command = args.length == 0 ? "" : args[0];
         Map<String, String> variables = TypedText.variables(environment, console, command);
         try {
-            LoadedSettings settings = settings(variables, args);
+            // A secret agent may still be writing a node's settings, so a restart can succeed.
+            int unreadable = command.equals("node") ? Exit.REJECTED : Exit.USAGE;
+            LoadedSettings settings = LoadedSettings.of(settingsFile(variables, args), unreadable);
             UnknownSettings.warnings(console, settings, command).forEach(console.err()::println);
-            return RingfenceCommand.execute(console, new Defaults(settings, variables), args);
+            int exit = RingfenceCommand.execute(console, new Defaults(settings, variables), args);
+            boolean unwritten = settings.path().isPresent() && settings.file().isEmpty();
+            return exit == Exit.USAGE && unwritten ? unreadable : exit;
         } catch (CommandFailure e) {
             return report(console, e);
         }
@@ -60,8 +64,8 @@ public final class Execution {
         return e.exit();
     }
 
-    /** Loads the settings before parsing, because they contain the defaults of the options. */
-    private static LoadedSettings settings(Map<String, String> environment, String... args) {
+    /** The settings are loaded before parsing, because they contain the options' defaults. */
+    private static Optional<File> settingsFile(Map<String, String> environment, String... args) {
         String file = environment.get("RINGFENCE_CONFIG");
         // The arguments after -- belong to another program.
         int end = List.of(args).indexOf("--");
@@ -69,6 +73,6 @@ public final class Execution {
             if (args[i].startsWith(CONFIG + "=")) file = args[i].substring(CONFIG.length() + 1);
             if (args[i].equals(CONFIG) && i + 1 < args.length) file = args[i + 1];
         }
-        return LoadedSettings.of(Optional.ofNullable(file).map(File::new));
+        return Optional.ofNullable(file).map(File::new);
     }
 }

@@ -104,7 +104,7 @@ class CommandLineTest {
                     --tls-ca c.pem            | --tls-ca needs --tls-cert and --tls-key
                     --http-client-ca c.pem    | --http-client-ca needs --tls-cert and --tls-key
                     --http-token é            | a token is one word of letters, digits and
-                    --http-token-file nowhere | there is no token file nowhere
+                    --http-token t --http-token-file nowhere | both --http-token and
                     --jbdc-url x              | Unknown options: '--jbdc-url', 'x'
                     """)
     void aNodeChecksItsOptionsBeforeAnythingElse(String wrong, String sentence, @TempDir Path dir) {

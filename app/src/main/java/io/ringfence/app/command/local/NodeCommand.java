@@ -13,6 +13,7 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.LoadedSettings;
 import io.ringfence.http.HttpException;
+import io.ringfence.http.Token;
 import io.ringfence.http.tls.TlsException;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.Database;
@@ -39,6 +40,8 @@ import picocli.CommandLine.TypeConversionException;
         description = "Runs one node with its replica in the foreground. SIGTERM stops it.")
 public final class NodeCommand implements Callable<Integer> {
     private static final ConfigValue ON = ConfigValueFactory.fromAnyRef(true);
+    private static final List<String> TOKEN_SETTINGS =
+            List.of("ringfence.node.http-token", "ringfence.node.http-token-file");
 
     private final LoadedSettings loaded;
 
@@ -199,7 +202,7 @@ public final class NodeCommand implements Callable<Integer> {
                     seeds,
                     contactPoints,
                     new HttpAddress(httpHost, httpPort),
-                    protection.toProtection(),
+                    protection.toProtection(token()),
                     dataDirectory,
                     database.database(),
                     Optional.ofNullable(profile),
@@ -207,6 +210,26 @@ public final class NodeCommand implements Callable<Integer> {
         } catch (IllegalArgumentException | StartupException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage());
         }
+    }
+
+    /** Only a token on the command line is the same after a restart, and so a usage error. */
+    private Optional<Token> token() {
+        boolean typed = spec.commandLine().getParseResult().hasMatchedOption("--http-token");
+        int exit = typed ? Exit.USAGE : Exit.REJECTED;
+        Optional<Token> token = ClientOptions.token(protection.token, protection.tokenFile, exit);
+        if (token.isEmpty()) TOKEN_SETTINGS.forEach(this::requireNotNull);
+        return token;
+    }
+
+    /** A template writes null for a secret that it did not find, which HOCON reads as not set. */
+    private void requireNotNull(String setting) {
+        Config options = loaded.options();
+        if (options.hasPath(setting) || !options.hasPathOrNull(setting)) return;
+        throw new CommandFailure(
+                Exit.REJECTED,
+                setting
+                        + " is null: check the lookup of the secret, or remove the setting to run"
+                        + " without a token");
     }
 
     private static void stopAtEndOfInput() {
@@ -266,11 +289,10 @@ public final class NodeCommand implements Callable<Integer> {
 
         /**
          * @throws IllegalArgumentException when the options are inconsistent
-         * @throws CommandFailure when the token cannot be read
          */
-        Protection toProtection() {
+        Protection toProtection(Optional<Token> required) {
             return new Protection(
-                    ClientOptions.token(token, tokenFile),
+                    required,
                     ClientOptions.pair(certificate, key),
                     Optional.ofNullable(authority),
                     Optional.ofNullable(clientAuthority));

@@ -66,7 +66,7 @@ public final class ClientOptions {
     private Path key;
 
     Optional<Token> token() {
-        return token(token, tokenFile);
+        return token(token, tokenFile, Exit.USAGE);
     }
 
     /** These options as settings for the Java client. */
@@ -104,9 +104,10 @@ public final class ClientOptions {
     /**
      * The token of a client or of a node, if one is given.
      *
+     * @param invalidExit the exit code for a token that is unreadable or invalid
      * @throws CommandFailure when the token is given twice, unreadable or invalid
      */
-    public static Optional<Token> token(String text, Path file) {
+    public static Optional<Token> token(String text, Path file, int invalidExit) {
         if (text != null && file != null) {
             throw new CommandFailure(
                     Exit.USAGE,
@@ -117,7 +118,7 @@ public final class ClientOptions {
             if (file != null) return Optional.of(Token.read(file));
             return Optional.ofNullable(text).map(Token::of);
         } catch (IllegalArgumentException e) {
-            throw new CommandFailure(Exit.USAGE, e.getMessage());
+            throw new CommandFailure(invalidExit, e.getMessage());
         }
     }
 

@@ -7,7 +7,10 @@ public final class Exit {
     /** Certainly not done: rejected, not found, a failed condition, or a failed node start. */
     public static final int REJECTED = 1;
 
-    /** The command line itself is wrong; nothing was tried. */
+    /**
+     * The command line itself is wrong; nothing was tried. A supervisor does not restart such a
+     * node, so a node never exits with this code for a file that may still be arriving.
+     */
     public static final int USAGE = 2;
 
     /** Possibly done: the response was lost. */

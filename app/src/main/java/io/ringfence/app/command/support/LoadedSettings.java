@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  */
 public final class LoadedSettings {
     private final Optional<File> path;
+    private final int unreadableExit;
     private final Map<String, String> reference = Defaults.reference();
 
     /** The operator's settings file; empty without one. */
@@ -27,35 +28,45 @@ public final class LoadedSettings {
 
     private final Optional<Config> options;
 
-    private LoadedSettings(Optional<File> path, Optional<Config> file) {
+    private LoadedSettings(Optional<File> path, Optional<Config> file, int unreadableExit) {
         this.path = path;
+        this.unreadableExit = unreadableExit;
         this.file = file;
         this.options = file.map(this::options);
     }
 
-    /** Loads the operator's file, if any. Throws a {@link CommandFailure} if it is unreadable. */
+    /** Like {@link #of(Optional, int)}, where an unreadable file is a usage error. */
     public static LoadedSettings of(Optional<File> path) {
+        return of(path, Exit.USAGE);
+    }
+
+    /**
+     * Loads the operator's file, if any.
+     *
+     * @param exit of the {@link CommandFailure} for a file that is unreadable, now or later
+     */
+    public static LoadedSettings of(Optional<File> path, int exit) {
         if (path.isEmpty() && !hasSystemProperties()) {
-            return new LoadedSettings(path, Optional.empty());
+            return new LoadedSettings(path, Optional.empty(), exit);
         }
         try {
-            return new LoadedSettings(path, Optional.of(read(path)));
+            return new LoadedSettings(path, Optional.of(read(path, exit)), exit);
         } catch (ConfigException e) {
-            throw unreadable(e);
+            throw unreadable(e, exit);
         }
     }
 
-    private static Config read(Optional<File> path) {
-        path.filter(File::isFile).ifPresent(LoadedSettings::requireUtf8);
+    private static Config read(Optional<File> path, int exit) {
+        path.filter(File::isFile).ifPresent(file -> requireUtf8(file, exit));
         ConfigParseOptions strict = ConfigParseOptions.defaults().setAllowMissing(false);
         return path.map(f -> ConfigFactory.parseFile(f, strict)).orElse(ConfigFactory.empty());
     }
 
-    private static void requireUtf8(File file) {
+    private static void requireUtf8(File file, int exit) {
         try {
             TextFile.read(file.toPath());
         } catch (IllegalArgumentException | IOException e) {
-            throw unreadable(e);
+            throw unreadable(e, exit);
         }
     }
 
@@ -116,11 +127,11 @@ public final class LoadedSettings {
         try {
             return ConfigFactory.load(file());
         } catch (ConfigException e) {
-            throw unreadable(e);
+            throw unreadable(e, unreadableExit);
         }
     }
 
-    private static CommandFailure unreadable(Exception e) {
-        return new CommandFailure(Exit.USAGE, "the settings cannot be read: " + e.getMessage());
+    private static CommandFailure unreadable(Exception e, int exit) {
+        return new CommandFailure(exit, "the settings cannot be read: " + e.getMessage());
     }
 }
