@@ -95,6 +95,15 @@ public final class EmbeddedPostgres {
     }
 
     /**
+     * Moves the end of {@code postgres.log} to {@code postgres.log.1} if the log has more than 1
+     * MiB. A node calls this every second, on a thread that may block, and never during a start. A
+     * failure is logged.
+     */
+    public void rotateLog() {
+        dataDirectory.rotateLog();
+    }
+
+    /**
      * Stops the server, which rolls back uncommitted transactions, and returns how long that took.
      * A server that does not stop within {@code stop-timeout} is killed, which only delays the next
      * start. Call it after the actor system has terminated, on a thread that may block; it ignores

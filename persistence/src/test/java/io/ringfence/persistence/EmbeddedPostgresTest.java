@@ -49,15 +49,19 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void dataSurvivesARestart() throws Exception {
+    void dataSurvivesARestartWithTheModesThatKubernetesSets() throws Exception {
         EmbeddedPostgres first = EmbeddedPostgres.start(directory);
         write(first.database(), 7);
         assertThat(first.alive()).isTrue();
         first.stop();
         assertThat(first.alive()).isFalse();
         assertThat(first.stop()).isZero();
+        String fsGroup = "chmod -R g+rwX . && find . -type d -exec chmod g+s {} +";
+        assertThat(Command.run(List.of("sh", "-c", fsGroup), temporary, LIMIT).exitCode()).isZero();
 
         EmbeddedPostgres second = EmbeddedPostgres.start(directory);
+        List<String> find = List.of("find", "postgres", "-perm", "-g+w");
+        assertThat(Command.run(find, temporary, LIMIT)).isEqualTo(new Command(0, ""));
         assertThat(second.adopted()).isFalse();
         assertThat(written(second.database())).containsExactly(7);
     }
@@ -302,6 +306,27 @@ class EmbeddedPostgresTest {
                                         directory, settings("shared_buffers", "plenty")))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContainingAll(temporary.toString(), "shared_buffers");
+    }
+
+    @Test
+    @Tag("ci")
+    void theLogIsRotatedWhileTheServerRunsAndBeforeAFailedStartIsQuoted() throws Exception {
+        EmbeddedPostgres server = EmbeddedPostgres.start(directory);
+        Path log = temporary.resolve("postgres/postgres.log");
+        String flood = "DO $$ BEGIN RAISE LOG '% flooded', repeat('x', 3000000); END $$";
+        SharedServer.run(server.database(), flood);
+        server.rotateLog();
+        SharedServer.run(server.database(), "DO $$ BEGIN RAISE LOG 'later'; END $$");
+        assertThat(log).content().contains("later").doesNotContain("flooded", "\0");
+        assertThat(log.resolveSibling("postgres.log.1"))
+                .hasSize(2 << 20)
+                .content()
+                .contains("flooded");
+
+        SharedServer.run(server.database(), flood);
+        server.stop();
+        aFailedStartReportsTheReason();
+        assertThat(log).content().doesNotContain("flooded");
     }
 
     @Test

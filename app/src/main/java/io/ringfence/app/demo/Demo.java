@@ -2,6 +2,7 @@ package io.ringfence.app.demo;
 
 import io.ringfence.app.demo.NodeProbe.Leadership;
 import io.ringfence.app.demo.NodeProbe.Readiness;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -24,6 +25,7 @@ public final class Demo {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(40);
     private static final int RESTART_SECONDS = 5;
+    private static final int ROTATION_SECONDS = 10;
 
     private final DemoSettings settings;
     private final DemoOutput out;
@@ -74,6 +76,18 @@ public final class Demo {
         DemoGuide guide = new DemoGuide(settings, nodes, leadership);
         out.print("ready", guide.details(), guide.text());
         events.scheduleWithFixedDelay(this::observe, 1, 1, TimeUnit.SECONDS);
+        events.scheduleWithFixedDelay(this::rotateLogs, 0, ROTATION_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void rotateLogs() {
+        for (DemoNode node : nodes) {
+            try {
+                node.rotateLog();
+            } catch (IOException e) {
+                printWithTime(
+                        "not-rotated", details(node), node.log() + " cannot be rotated: " + e);
+            }
+        }
     }
 
     private synchronized void start(DemoNode node) {

@@ -1,6 +1,7 @@
 package io.ringfence.app.demo;
 
 import io.ringfence.app.NodeSettings;
+import io.ringfence.fence.internal.LogFile;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.EmbeddedPostgres;
 import java.io.File;
@@ -61,6 +62,10 @@ final class DemoNode {
 
     Path log() {
         return directory.resolve("node.log");
+    }
+
+    void rotateLog() throws IOException {
+        new LogFile(log()).rotate();
     }
 
     long pid() {

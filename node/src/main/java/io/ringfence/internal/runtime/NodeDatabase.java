@@ -33,7 +33,10 @@ public final class NodeDatabase implements AutoCloseable {
         this.store = new StoreRecord(directory.path(), directory.postgres());
     }
 
-    /** Returns the current database, and starts the embedded server if necessary. Blocks. */
+    /**
+     * Returns the current database. Starts the embedded server if necessary, and rotates its log.
+     * Called every second while the node runs. Blocks.
+     */
     synchronized Database running() throws InterruptedException {
         if (external.isPresent()) return external.get();
         if (embedded.filter(EmbeddedPostgres::alive).isEmpty()) {
@@ -41,6 +44,7 @@ public final class NodeDatabase implements AutoCloseable {
             store.checkEmbedded();
             embedded = Optional.of(EmbeddedPostgres.start(directory, config));
         }
+        embedded.get().rotateLog();
         return embedded.get().database();
     }
 

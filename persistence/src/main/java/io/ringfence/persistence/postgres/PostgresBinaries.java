@@ -59,6 +59,7 @@ public final class PostgresBinaries {
         for (Path place : directory.map(List::of).orElseGet(PostgresBinaries::defaultDirectories)) {
             try {
                 Path home = unpacked(archive, place.toAbsolutePath().normalize());
+                FileModes.repairPrograms(home);
                 return new PostgresBinaries(
                         home, privileges, archive.digest(), major(home, privileges));
             } catch (IOException e) {

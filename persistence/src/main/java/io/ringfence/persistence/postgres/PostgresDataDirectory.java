@@ -1,14 +1,15 @@
 package io.ringfence.persistence.postgres;
 
 import io.ringfence.fence.internal.DurableFile;
+import io.ringfence.fence.internal.LogFile;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,6 +23,8 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of an embedded PostgreSQL server.
@@ -32,9 +35,9 @@ import java.util.stream.Stream;
 public final class PostgresDataDirectory {
     public static final String DATABASE = "ringfence";
 
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresDataDirectory.class);
     private static final String USER = "ringfence";
 
-    private static final long LOG_BYTES_MAX = 1 << 20;
     private static final int SECRET_BYTES = 24;
     private static final int PORT_LINE = 3;
     private static final int STATUS_LINE = 7;
@@ -44,6 +47,7 @@ public final class PostgresDataDirectory {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private final Path directory;
+    private volatile boolean rotationFails;
 
     public PostgresDataDirectory(Path directory) {
         this.directory = directory;
@@ -168,16 +172,35 @@ public final class PostgresDataDirectory {
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
         DurableFile.write(file, settings.file());
         Files.setPosixFilePermissions(file, mode);
-        rotateLog();
         binaries.privileges().own(directory);
     }
 
-    private void rotateLog() throws IOException {
-        if (Files.exists(log()) && Files.size(log()) > LOG_BYTES_MAX) {
-            Files.move(
-                    log(),
-                    log().resolveSibling("postgres.log.1"),
-                    StandardCopyOption.REPLACE_EXISTING);
+    /** Returns whether the directory had a mode that PostgreSQL refuses. */
+    boolean repairModes() {
+        try {
+            boolean repaired = FileModes.repairData(directory);
+            if (!Files.isSymbolicLink(directory)) FileModes.repairSecret(passwordFile());
+            return repaired;
+        } catch (IOException e) {
+            throw new StartupException(
+                    ("the modes in %s cannot be repaired: %s. Run the node as the directory's"
+                                    + " owner, or run 'chmod -R go-rwx' on the directory")
+                            .formatted(directory, e),
+                    e);
+        }
+    }
+
+    /** Keeps the log small. Must not run during a start, which quotes the log from a position. */
+    public void rotateLog() {
+        LogFile log = new LogFile(log());
+        try {
+            if (log.rotate(OWNER_ONLY)) FileOwner.inherit(log.previous());
+            rotationFails = false;
+        } catch (ClosedByInterruptException e) {
+            LOG.debug("the node is stopping, and did not finish rotating {}", log(), e);
+        } catch (IOException e) {
+            if (!rotationFails) LOG.warn("{} cannot be rotated: {}", log(), e.toString());
+            rotationFails = true;
         }
     }
 

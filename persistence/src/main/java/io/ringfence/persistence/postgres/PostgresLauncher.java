@@ -45,6 +45,9 @@ public final class PostgresLauncher {
 
     public Server launch() throws InterruptedException {
         Deadline deadline = Deadline.after(settings.startLimit());
+        if (dataDirectory.repairModes()) {
+            LOG.info("took other users' permissions from {}", dataDirectory.directory());
+        }
         OptionalInt leftover =
                 new ServerAdoption(dataDirectory, settings, serverSettings.fingerprint())
                         .takeOver();
@@ -69,6 +72,7 @@ public final class PostgresLauncher {
                                 .map(place -> new PostgresTemplate(place, binaries)));
             }
             dataDirectory.check(binaries);
+            dataDirectory.rotateLog();
             dataDirectory.configure(serverSettings, binaries);
             dataDirectory.removeMisleadingPidFile();
             return startOnAFreePort();
