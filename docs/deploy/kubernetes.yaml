@@ -66,7 +66,6 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
       affinity:
         podAntiAffinity:
           # Replicas on the same machine would fail together.
