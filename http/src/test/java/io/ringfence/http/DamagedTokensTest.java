@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.ringfence.http.internal.server.CurrentTokens;
 import io.ringfence.http.internal.token.Account;
 import io.ringfence.http.internal.token.Right;
@@ -19,6 +23,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Token files that are cut at each byte and wrapped at each blank. */
 class DamagedTokensTest {
@@ -39,7 +45,8 @@ class DamagedTokensTest {
                     + " At least one is required.\n"
                     + """
                     ADMIN-TOKEN   name=admin all
-                    SHOP-TOKEN    name=shop write-keys=shop/ read-keys=config/ write-leases=shop- timestamps
+                    SHOP-TOKEN    name=shop write-keys=shop/ read-keys=config/ \
+                    write-leases=shop- timestamps
                     MONITOR-TOKEN name=monitor status operate@orders,stock
                     """;
 
@@ -152,6 +159,7 @@ class DamagedTokensTest {
     }
 
     @ParameterizedTest
+    @Tag("ci")
     @MethodSource("wholeFiles")
     void noDamageOfAFileWithMarkersGivesMoreAtAStart(String whole) {
         // The manual says to keep no token's line in a comment.
@@ -232,14 +240,14 @@ class DamagedTokensTest {
             delimiter = '|',
             textBlock =
                     """
-                    s3cret                                | n3w-s3cret
-                    s3cret;                               | s3cret;next;
-                    s3cret;next;                          | next
-                    root;a name=a status;                 | root;a name=a status;b name=b read-keys=b/
-                    root;a name=a operate@x,y             | root;a name=a operate@x
-                    root;a name=a read-keys=a/;           | root;a name=a read-keys;
-                    root;a name=a status;                 | root;a name=a all
-                    root;# a name=a status;               | root;a name=a status;
+                    s3cret | n3w-s3cret
+                    s3cret; | s3cret;next;
+                    s3cret;next; | next
+                    root;a name=a status; | root;a name=a status;b name=b read-keys=b/
+                    root;a name=a operate@x,y | root;a name=a operate@x
+                    root;a name=a read-keys=a/; | root;a name=a read-keys;
+                    root;a name=a status; | root;a name=a all
+                    root;# a name=a status; | root;a name=a status;
                     """)
     void anOrdinaryChangeApplies(String earlier, String next) throws IOException {
         CurrentTokens tokens = new CurrentTokens(read(earlier.replace(';', '\n')));
@@ -261,11 +269,33 @@ class DamagedTokensTest {
     }
 
     @Test
-    void aRunningNodeComparesTheFileWithTheEarlierOne() throws IOException {
-        CurrentTokens tokens = new CurrentTokens(read("root\na name=a read-keys=a/b/\n"));
-        assertThat(read("root\na name=a read-keys=a/").doubtfulLine()).hasValue(2);
-        assertThat(List.of(tokens.reload(), tokens.reload())).containsOnly(false);
-        assertThat(tokens.get().doubtfulLine()).isEmpty();
+    void aRunningNodeRefusesACutThatAStartOnlyWarnsOf() throws IOException {
+        Logger logger = (Logger) LoggerFactory.getLogger(CurrentTokens.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.WARN);
+        try {
+            String cut = "root\nold name=a read-keys=a/\nnew name=a read-keys=a/";
+            CurrentTokens running = new CurrentTokens(read(cut + "b/\n"));
+            Token atAStart = read(cut);
+            assertThat(List.of(running.reload(), running.reload())).containsOnly(false);
+            assertThat(new CurrentTokens(atAStart).get()).isSameAs(atAStart);
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+        assertThat(log.list.stream().map(ILoggingEvent::getFormattedMessage))
+                .filteredOn(line -> line.contains(directory.toString()))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("still using the earlier", "line 3: "),
+                        line -> assertThat(line).contains("line 3 of", "has no line break"));
+    }
+
+    @Test
+    void aRunningNodeRefusesAWrappedCommentBetweenMarkers() {
+        String whole = "#BEGIN-TOKENS\n" + withSecrets(HARD) + "#END-TOKENS\n";
+        assertThat(gaining(whole, Optional.of(whole))).isEmpty();
     }
 
     @ParameterizedTest

@@ -1,19 +1,22 @@
 package io.ringfence.http.internal.token;
 
+import static io.ringfence.http.internal.token.TokenFile.BEGIN;
+import static io.ringfence.http.internal.token.TokenFile.END;
 import static io.ringfence.http.internal.token.TokenFile.refusal;
 
 import io.ringfence.http.internal.token.TokenFile.Entry;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
  * Recognizes a token file that was cut or whose lines were wrapped. Less text grants more in such a
  * file: a word alone is an admin token, and a right without a prefix covers all keys.
  *
- * <p>A file with markers needs none of these rules, because it proves that it is whole. Without
- * markers some damaged files equal whole ones; {@code docs/operate/security.md} lists which of them
- * pass. Each check throws an {@link IllegalArgumentException} that quotes nothing from the file.
+ * <p>A file with markers proves that it is whole. Without markers some damaged files equal whole
+ * ones; {@code docs/operate/security.md} lists which of them pass. Each check throws an {@link
+ * IllegalArgumentException} that quotes nothing from the file.
  */
 public final class TokenDamage {
     /** From this length on, a text is taken for a random token, which nobody can guess. */
@@ -35,7 +38,28 @@ public final class TokenDamage {
 
     /** Refuses what looks damaged by itself. */
     public static void check(TokenFile file) {
-        if (file.marked()) return;
+        if (file.begin() > 0 || file.end() > 0) checkMarkers(file);
+        else checkShape(file);
+    }
+
+    private static void checkMarkers(TokenFile file) {
+        if (file.begin() == 0) {
+            throw refusal(file.end(), END + " needs " + BEGIN + " before the first token");
+        }
+        if (file.end() == 0) {
+            throw refusal((int) file.text().lines().count(), "the file ends here, without " + END);
+        }
+        for (Entry entry : file.entries()) {
+            if (entry.number() < file.begin() || entry.number() > file.end()) {
+                throw refusal(entry.number(), "put all tokens between " + BEGIN + " and " + END);
+            }
+            if (!entry.isNamed()) {
+                throw refusal(entry.number(), "after " + BEGIN + ", each token needs name=NAME");
+            }
+        }
+    }
+
+    private static void checkShape(TokenFile file) {
         if (file.lacksLineBreak() && looksCut(file)) throw refusal(file.last().number(), CUT);
         for (Entry entry : file.entries()) {
             if (!entry.isNamed() && looksWrapped(entry, file.entries())) {
@@ -78,7 +102,6 @@ public final class TokenDamage {
 
     /** Refuses what looks like a damaged form of the file that a node is using. */
     public static void checkChange(TokenFile earlier, TokenFile file) {
-        if (file.marked()) return;
         boolean onlyWrapped =
                 file.entries().size() > earlier.entries().size()
                         && withoutBlanks(file).equals(withoutBlanks(earlier));
@@ -109,7 +132,6 @@ public final class TokenDamage {
         return file.text().replaceAll("\\s", "");
     }
 
-    /** The tokens may be new, so lines are matched by their names. */
     private static boolean looksCut(TokenFile earlier, TokenFile file) {
         Entry last = file.last();
         List<Entry> before = earlier.entries();
@@ -119,20 +141,23 @@ public final class TokenDamage {
                     || last.secret().length() < Math.min(LONG_CHARACTERS, shortest);
         }
         String word = last.lastWord();
-        List<String> rights =
-                before.stream()
-                        .filter(
-                                old ->
-                                        old.isNamed()
-                                                && old.words().get(1).equals(last.words().get(1)))
-                        .flatMap(old -> old.words().stream().skip(2))
-                        .toList();
+        List<String> rights = earlierRights(last, before);
         // A shorter list of groups grants less.
         return endsInWord(file)
                 && !rights.contains(word)
                 && rights.stream()
                         .filter(old -> word.contains("=") || !old.startsWith(word + ","))
                         .anyMatch(old -> old.startsWith(word));
+    }
+
+    /** The rights that the token had; for a new token, those of the tokens with its name. */
+    private static List<String> earlierRights(Entry entry, List<Entry> before) {
+        boolean known = before.stream().anyMatch(old -> old.secret().equals(entry.secret()));
+        Function<Entry, String> key = known ? Entry::secret : e -> e.token().account().name();
+        return before.stream()
+                .filter(old -> key.apply(old).equals(key.apply(entry)))
+                .flatMap(old -> old.words().stream().skip(2))
+                .toList();
     }
 
     /** The last line, if it passed the checks and could still be the start of a narrower line. */

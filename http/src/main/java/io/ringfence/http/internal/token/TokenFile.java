@@ -7,9 +7,10 @@ import java.util.List;
  * The parsed text of a token file. {@link TokenDamage} says whether the text can be trusted.
  *
  * @param entries the lines with a token; at least one
- * @param marked whether {@link #BEGIN} and {@link #END} enclose the entries, which all have a name
+ * @param begin the number of the line with {@link #BEGIN}; 0 without one
+ * @param end likewise for {@link #END}
  */
-public record TokenFile(String text, List<Entry> entries, boolean marked) {
+public record TokenFile(String text, List<Entry> entries, int begin, int end) {
     /** The markers are comments to earlier releases, and have no blank at which to wrap. */
     static final String BEGIN = "#BEGIN-TOKENS";
 
@@ -58,7 +59,8 @@ public record TokenFile(String text, List<Entry> entries, boolean marked) {
             followsWords = comment || words.size() > 1;
         }
         if (entries.isEmpty()) throw new IllegalArgumentException("write one token on each line");
-        return new TokenFile(text, List.copyOf(entries), isMarked(lines, entries));
+        return new TokenFile(
+                text, List.copyOf(entries), lines.indexOf(BEGIN) + 1, lines.indexOf(END) + 1);
     }
 
     private static TokenLine token(String line, int number) {
@@ -79,23 +81,6 @@ public record TokenFile(String text, List<Entry> entries, boolean marked) {
             }
         }
         entries.add(entry);
-    }
-
-    private static boolean isMarked(List<String> lines, List<Entry> entries) {
-        int begin = lines.indexOf(BEGIN) + 1;
-        int end = lines.indexOf(END) + 1;
-        if (begin == 0 && end == 0) return false;
-        if (begin == 0) throw refusal(end, END + " needs " + BEGIN + " before the first token");
-        if (end == 0) throw refusal(lines.size(), "the file ends here, without " + END);
-        for (Entry entry : entries) {
-            if (entry.number() < begin || entry.number() > end) {
-                throw refusal(entry.number(), "put all tokens between " + BEGIN + " and " + END);
-            }
-            if (!entry.isNamed()) {
-                throw refusal(entry.number(), "after " + BEGIN + ", each token needs name=NAME");
-            }
-        }
-        return true;
     }
 
     static IllegalArgumentException refusal(int line, String reason) {
