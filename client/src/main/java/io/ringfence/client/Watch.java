@@ -41,7 +41,8 @@ public final class Watch implements AutoCloseable {
 
     /**
      * Waits for the changes of the next command. The list is empty after the timeout, also if no
-     * node was reachable; call this method again then. Connecting can take up to one more second.
+     * node was reachable; call this method again then. Connecting to a node, or pinging it, can
+     * take up to one more second.
      *
      * <p>{@code Rejected(ChangesGone)}: the changes are no longer kept, so list again and watch
      * from there. {@code Unknown}: the thread was interrupted, and keeps its interrupt status.

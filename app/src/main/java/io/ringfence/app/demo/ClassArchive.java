@@ -8,17 +8,20 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
  * Writes a class data sharing archive, with which a node starts faster ({@code
  * -XX:SharedArchiveFile}). It runs two nodes with this JVM's options, and records one of them while
- * leadership moves back and forth, so that the archive includes the classes of a failover.
+ * leadership moves back and forth, so that the archive includes the classes of a failover. Commands
+ * load other classes, so a second archive can record a {@code put}.
  *
- * <p>{@code java -cp ringfence.jar io.ringfence.app.demo.ClassArchive FILE}
+ * <p>{@code java -cp ringfence.jar io.ringfence.app.demo.ClassArchive FILE [COMMANDS_FILE]}
  */
 public final class ClassArchive {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
@@ -29,40 +32,51 @@ public final class ClassArchive {
 
     private ClassArchive() {}
 
-    /** The only argument is the archive file, which is replaced once the new one is complete. */
+    /** The arguments are the archive files, which are replaced once the new ones are complete. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         LogConfiguration.useDefault();
-        if (arguments.length != 1) {
-            System.err.println("Give one argument: the file to write the archive to.");
+        if (arguments.length < 1 || arguments.length > 2) {
+            System.err.println(
+                    "Give the file for the archive of nodes, and optionally one for commands.");
             System.exit(2);
         }
         try {
-            write(DurableFile.resolveLinks(Path.of(arguments[0]).toAbsolutePath()));
+            List<Path> archives = new ArrayList<>();
+            for (String name : arguments) archives.add(archive(name));
+            write(archives);
         } catch (DemoException e) {
             System.err.println(e.getMessage());
             System.exit(1);
         }
     }
 
-    private static void write(Path archive) throws IOException, InterruptedException {
+    private static Path archive(String name) throws IOException {
+        Path archive = DurableFile.resolveLinks(Path.of(name).toAbsolutePath());
         if (Files.exists(archive) && !Files.isRegularFile(archive)) {
             throw new DemoException(
                     archive + " is not a regular file: name an existing file or a new one");
         }
+        return archive;
+    }
+
+    private static void write(List<Path> archives) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("ringfence-classes");
         // A JVM that maps a partial archive crashes, so the file is renamed when it is complete.
-        Path unfinished =
-                archive.resolveSibling(archive.getFileName() + "." + directory.getFileName());
+        List<Path> unfinished =
+                archives.stream().map(a -> Path.of(a + "." + directory.getFileName())).toList();
         try {
             record(directory, unfinished);
-            DurableFile.move(unfinished, archive);
+            for (int i = 0; i < archives.size(); i++) {
+                DurableFile.move(unfinished.get(i), archives.get(i));
+            }
         } finally {
-            Files.deleteIfExists(unfinished);
+            for (Path each : unfinished) Files.deleteIfExists(each);
             delete(directory);
         }
     }
 
-    private static void record(Path directory, Path archive) throws InterruptedException {
+    private static void record(Path directory, List<Path> archives)
+            throws IOException, InterruptedException {
         List<HostPort> addresses = DemoPlan.freeAddresses(4);
         List<String> group = List.of("--voters", "r1,r2", "--seeds", addresses.get(0).toString());
         DemoNode recorded =
@@ -72,7 +86,7 @@ public final class ClassArchive {
                         addresses.get(0),
                         addresses.get(1).port(),
                         group,
-                        List.of("-XX:ArchiveClassesAtExit=" + archive));
+                        List.of("-XX:ArchiveClassesAtExit=" + archives.get(0)));
         DemoNode other =
                 new DemoNode(
                         "r2",
@@ -88,6 +102,7 @@ public final class ClassArchive {
             for (DemoNode next : List.of(recorded, other, recorded)) {
                 await(nodes, () -> probe.transfer(recorded, next) && probe.exercise(recorded));
             }
+            if (archives.size() > 1) recordCommand(recorded, archives.get(1));
         } finally {
             // The recorded node stops last, so that it records the handling of a node's exit.
             for (DemoNode node : nodes) {
@@ -95,10 +110,24 @@ public final class ClassArchive {
                 node.awaitStop(STOP_TIMEOUT);
             }
         }
-        if (!Files.exists(archive)) {
+        if (!archives.stream().allMatch(Files::exists)) {
             throw new DemoException(
                     "this JVM writes no archive of classes: " + recorded.lastLine());
         }
+    }
+
+    /** A command that fails has loaded most of its classes too, so its exit code is ignored. */
+    private static void recordCommand(DemoNode node, Path archive)
+            throws IOException, InterruptedException {
+        List<String> put = List.of("put", "a", "b", "--json", "--url", node.url().toString());
+        Process command =
+                DemoNode.ringfence(List.of("-XX:ArchiveClassesAtExit=" + archive), put)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        if (command.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) return;
+        command.destroyForcibly().waitFor();
+        throw new DemoException("the command put did not exit, so its classes were not recorded");
     }
 
     private static void await(List<DemoNode> nodes, BooleanSupplier served)

@@ -91,8 +91,7 @@ final class DemoNode {
     void start() {
         try {
             Files.createDirectories(directory);
-            ProcessBuilder builder = new ProcessBuilder(command());
-            builder.environment().keySet().removeIf(name -> name.startsWith("RINGFENCE_"));
+            ProcessBuilder builder = ringfence(jvm, command());
             File log = log().toFile();
             builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log));
             process = builder.start();
@@ -101,7 +100,8 @@ final class DemoNode {
         }
     }
 
-    private List<String> command() {
+    /** A {@code ringfence} process with this JVM's options, but without this process's settings. */
+    static ProcessBuilder ringfence(List<String> jvm, List<String> line) {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         List<String> command = new ArrayList<>();
         command.add(java.toString());
@@ -109,6 +109,14 @@ final class DemoNode {
         command.addAll(jvm);
         command.addAll(
                 List.of("-cp", System.getProperty("java.class.path"), "io.ringfence.app.Main"));
+        command.addAll(line);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().keySet().removeIf(name -> name.startsWith("RINGFENCE_"));
+        return builder;
+    }
+
+    private List<String> command() {
+        List<String> command = new ArrayList<>();
         command.addAll(List.of("node", "--replica", replica, "--stop-at-end-of-input"));
         command.addAll(List.of("--host", cluster.host(), "--port", "" + cluster.port()));
         command.addAll(List.of("--http-host", LOOPBACK, "--http-port", "" + httpPort));

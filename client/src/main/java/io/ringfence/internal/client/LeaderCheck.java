@@ -18,6 +18,14 @@ final class LeaderCheck {
 
     private LeaderCheck() {}
 
+    /** False for the requests that a node resends to the next leader by itself. */
+    static boolean isNeeded(HttpRequest request) {
+        return !request.isRead()
+                && !request.has("Ringfence-Session")
+                && !request.path().startsWith("/v1/sessions")
+                && !request.path().startsWith("/v1/timestamps");
+    }
+
     static HttpRequest before(HttpRequest write) {
         String path = write.path().split("\\?", 2)[0];
         if (path.startsWith(KEYS + "/")) return first(KEYS, path.substring(KEYS.length() + 1));

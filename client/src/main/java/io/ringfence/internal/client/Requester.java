@@ -94,6 +94,11 @@ public final class Requester {
         return one.compareTo(other) > 0 ? one : other;
     }
 
+    /** The nearest timeout that a node accepts. */
+    private static Duration forNode(Duration timeout) {
+        return longer(Duration.ofMillis(1), shorter(timeout, NODE_TIMEOUT_MAX));
+    }
+
     private static Duration doubled(Duration first, int times) {
         return first.multipliedBy(1L << Math.min(times, DOUBLINGS_MAX));
     }
@@ -168,15 +173,20 @@ public final class Requester {
                 Optional<Result> silence = ping(node);
                 if (silence.isPresent()) return silence.get();
             }
-            boolean unproven = doubted || (!request.repeatable() && last.get().until().isOver());
-            if (unproven && request.isWrite()) {
-                boolean quick = !doubted && hasOtherNodes();
-                Duration timeout = quick ? shorter(CHECK_TIMEOUT, timeout()) : timeout();
-                Result check = exchange(node, LeaderCheck.before(request.http()), timeout);
-                // A proxy's own response says nothing about the node.
-                if (check.isUnserved() && !check.isForeign()) return check.as(Kind.UNAVAILABLE);
-            }
-            return exchange(node, request.http(), request.repeatable() ? timeout() : onlyTimeout());
+            boolean unproven = doubted || last.get().until().isOver();
+            if (!unproven || !LeaderCheck.isNeeded(request.http())) return send(node, timeout());
+            boolean quick = !doubted && hasOtherNodes();
+            Duration timeout = quick ? shorter(CHECK_TIMEOUT, timeout()) : timeout();
+            Result check = exchange(node, LeaderCheck.before(request.http()), timeout);
+            // A proxy's own response says nothing about the node.
+            if (check.isUnserved() && !check.isForeign()) return check.as(Kind.UNAVAILABLE);
+            return send(node, timeoutOf(deadline.leftOrSome(within)));
+        }
+
+        /** A write that cannot be repeated gets all the time that there is. */
+        private Result send(URI node, Duration attemptTimeout) {
+            Duration all = command ? within : forNode(deadline.leftOrSome(within));
+            return exchange(node, request.http(), request.repeatable() ? attemptTimeout : all);
         }
 
         private boolean hasOtherNodes() {
@@ -201,26 +211,18 @@ public final class Requester {
 
         /** The timeout of an attempt that can be repeated. */
         private Duration timeout() {
+            return timeoutOf(command ? deadline.leftOrSome(within) : deadline.left());
+        }
+
+        private Duration timeoutOf(Duration left) {
             Duration wanted =
                     command && !hasOtherNodes() ? within : doubled(FIRST_ATTEMPT_TIMEOUT, tries);
-            Duration left = command ? timeLeftOrSome() : deadline.left();
-            return longer(Duration.ofMillis(1), shorter(shorter(wanted, left), NODE_TIMEOUT_MAX));
-        }
-
-        /** The timeout of a write that is sent only once. Too short a one would make it unknown. */
-        private Duration onlyTimeout() {
-            if (command) return within;
-            return longer(Duration.ofMillis(1), shorter(timeLeftOrSome(), NODE_TIMEOUT_MAX));
-        }
-
-        private Duration timeLeftOrSome() {
-            return longer(deadline.left(), shorter(within, CHECK_TIMEOUT));
+            return forNode(shorter(wanted, left));
         }
 
         /** Waits for the complete response, slightly longer than the node's own timeout. */
         private Result exchange(URI node, HttpRequest message, Duration timeout) {
-            // The deadline was read a moment ago, so the last attempt outlasts it.
-            Duration wait = timeout.plus(grace(timeout, timeout.compareTo(deadline.left()) >= 0));
+            Duration wait = timeout.plus(grace(timeout));
             Deadline prompt = Deadline.in(timeout.dividedBy(2));
             Result result;
             try {
@@ -236,7 +238,8 @@ public final class Requester {
             return result;
         }
 
-        private Duration grace(Duration timeout, boolean last) {
+        private Duration grace(Duration timeout) {
+            boolean last = timeout.compareTo(deadline.left()) >= 0;
             if (command && last) return COMMAND_GRACE;
             return shorter(timeout.dividedBy(10).plusMillis(20), GRACE_MAX);
         }

@@ -47,7 +47,7 @@ public final class SessionSender {
             outstanding.add(number);
             numbered = numbered(request, session.id(), number, lowest);
         }
-        return completed(number, requester.send(numbered, deadline.left()));
+        return completed(number, requester.send(numbered, deadline.leftOrSome(within)));
     }
 
     /** Whether the session was opened, and is not known to have ended. */

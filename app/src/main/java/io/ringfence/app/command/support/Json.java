@@ -3,8 +3,10 @@ package io.ringfence.app.command.support;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.internal.client.JsonTrees;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -12,34 +14,33 @@ import java.nio.charset.StandardCharsets;
 
 /** Reads and writes JSON. */
 public final class Json {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    /** Loaded on first use, because that is slow, and most commands do not need it. */
+    private static final class Mapper {
+        static final ObjectMapper INSTANCE = new ObjectMapper();
+    }
 
     private Json() {}
 
     public static ObjectNode object() {
-        return MAPPER.createObjectNode();
+        return JsonNodeFactory.instance.objectNode();
     }
 
     public static JsonNode read(String text) throws JsonProcessingException {
-        return MAPPER.readTree(text);
+        return Mapper.INSTANCE.readTree(text);
     }
 
     /** Parses the body of a response. Throws a {@link CommandFailure} if it is not JSON. */
     public static JsonNode of(HttpResponse response) {
         try {
-            return MAPPER.readTree(response.body());
+            return JsonTrees.read(response.body());
         } catch (IOException e) {
             throw new CommandFailure(Exit.REJECTED, "the response is not JSON: " + e.getMessage());
         }
     }
 
-    /** Parses an error body. Returns an empty object if it is not JSON, as from a proxy. */
+    /** Parses an error body. Returns a missing node if it is not JSON, as from a proxy. */
     public static JsonNode problem(byte[] body) {
-        try {
-            return MAPPER.readTree(body);
-        } catch (IOException e) {
-            return object();
-        }
+        return JsonTrees.readOrMissing(body);
     }
 
     /** Adds the value of a key: as text if it is valid UTF-8, or else in Base64. */
@@ -54,7 +55,7 @@ public final class Json {
 
     public static String text(JsonNode json) {
         try {
-            return MAPPER.writeValueAsString(json);
+            return Mapper.INSTANCE.writeValueAsString(json);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("no text for " + json.getNodeType(), e);
         }
