@@ -17,6 +17,7 @@ import io.ringfence.api.internal.client.GroupBehavior;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.ServingWatcher;
 import io.ringfence.api.internal.client.SessionRequester;
+import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ServingState;
@@ -148,7 +149,7 @@ public final class RingfenceClient implements Extension {
 
         @Override
         public GroupSession<C, R> session() {
-            return new SessionRequester<>(requester);
+            return new SessionRequester<>(requester, WaitingBytes.SERVICE_BYTES_MAX);
         }
 
         @Override

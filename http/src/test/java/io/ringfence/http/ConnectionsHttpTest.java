@@ -149,6 +149,27 @@ class ConnectionsHttpTest {
     }
 
     @Test
+    void busyConnectionsHaveALimitToo() throws IOException {
+        String unfinished =
+                "PUT /v1/registry/slow?timeout=30s HTTP/1.1\nHost: x\nContent-Length: 9\n"
+                        + "Expect: 100-continue\n\n";
+        List<Client> clients = new ArrayList<>();
+        try (HttpGroup group = serving()) {
+            try {
+                for (int i = 0; i <= 2 * CONNECTIONS; i++) {
+                    clients.add(new Client(group.port()));
+                    clients.get(i).send(unfinished);
+                    String expected = i < 2 * CONNECTIONS ? "100" : "429";
+                    assertThat(clients.get(i).status()).startsWith("HTTP/1.1 " + expected);
+                }
+            } finally {
+                for (Client client : clients) client.close();
+            }
+            group.eventually(() -> assertThat(group.get("/health/alive").status()).isEqualTo(200));
+        }
+    }
+
+    @Test
     void idleConnectionsAreEvicted() throws IOException {
         List<Client> clients = new ArrayList<>();
         try (HttpGroup group = serving()) {

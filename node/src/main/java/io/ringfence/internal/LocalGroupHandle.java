@@ -106,7 +106,8 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public GroupSession<C, R> session() {
-        return new SessionRequester<>(requester);
+        return new SessionRequester<>(
+                requester, shared.budget().requestBytes(shared.settings().leader()));
     }
 
     @Override

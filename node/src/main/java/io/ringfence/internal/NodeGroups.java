@@ -17,10 +17,12 @@ import io.ringfence.OwnershipSetup;
 import io.ringfence.Settings;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.GroupValidator;
 import io.ringfence.internal.config.MemoryBudget;
+import io.ringfence.internal.config.MemoryBudget.SizeSetting;
 import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.DataOwnership;
@@ -93,6 +95,7 @@ public final class NodeGroups {
         ProcessProbes.start(Adapter.toClassic(system));
         this.hosted = new HostedGroups(system);
         this.budget = MemoryBudget.of(system.settings().config(), hosted::count);
+        Backlogs.of(system).limit(budget.bytes(MemoryBudget.Buffer.BACKLOG));
         this.data = new DataOwnership(system);
         this.chunkStores = ChunkStores.of(system.settings().config());
         this.balance = system.systemActorOf(BalanceActor.create(), "ringfence-balance", DISPATCHER);
@@ -177,11 +180,8 @@ public final class NodeGroups {
     private GroupEffects effects(
             Tags tags, StateMachine<?, ?, ?> machine, LongSupplier timeMillis) {
         if (!(machine instanceof EventSourcedMachine)) return GroupEffects.none();
-        return new GroupEffects(
-                meterFactory,
-                tags,
-                timeMillis,
-                system.settings().config().getBytes("ringfence.outbox.size"));
+        SizeSetting outbox = SizeSetting.of(system.settings().config(), "ringfence.outbox.size");
+        return new GroupEffects(meterFactory, tags, timeMillis, () -> budget.effects(outbox));
     }
 
     @SuppressWarnings("unchecked") // the machine is the same, and with it the types
@@ -209,9 +209,14 @@ public final class NodeGroups {
     private <S, C, R> LocalGroupHandle<C, R> start(
             StateMachine<S, C, R> rules, GroupContext shared) {
         int replyBytesMax = settings.replyBytesMax();
-        long keptBytes = system.settings().config().getBytes("ringfence.watches.kept-size");
+        SizeSetting kept =
+                SizeSetting.of(system.settings().config(), "ringfence.watches.kept-size");
+        NodeHeap heap = NodeHeap.of(system);
         ChangeHistory<R> changes =
-                new ChangeHistory<>(rules.codec(), replyBytesMax, () -> keptBytes / hosted.count());
+                new ChangeHistory<>(
+                        rules.codec(),
+                        replyBytesMax,
+                        () -> budget.changeBytes(kept, replyBytesMax, heap.isGivingBack()));
         Machine<S, C, R> machine = new Machine<>(rules, replyBytesMax, changes, shared.decisions());
         SoleOwnership sole = new SoleOwnership(OwnershipSetup.of(system));
         ActorRef<GroupActorMessage> parent =

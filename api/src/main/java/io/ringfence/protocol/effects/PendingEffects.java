@@ -14,7 +14,7 @@ import org.pcollections.TreePSet;
 public final class PendingEffects {
     public static final PendingEffects NONE =
             new PendingEffects(
-                    TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), TreePMap.empty());
+                    TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), TreePMap.empty(), 0);
 
     private final TreePMap<String, ScheduledTimer> byKey;
     private final TreePSet<ScheduledTimer> byTime;
@@ -23,16 +23,19 @@ public final class PendingEffects {
     private final TreePMap<String, OutboxQueue> outboxes;
 
     private final TreePMap<String, EventId> written;
+    private final long timerBytes;
 
     private PendingEffects(
             TreePMap<String, ScheduledTimer> byKey,
             TreePSet<ScheduledTimer> byTime,
             TreePMap<String, OutboxQueue> outboxes,
-            TreePMap<String, EventId> written) {
+            TreePMap<String, EventId> written,
+            long timerBytes) {
         this.byKey = byKey;
         this.byTime = byTime;
         this.outboxes = outboxes;
         this.written = written;
+        this.timerBytes = timerBytes;
     }
 
     /** The state after an entry with those events and effects. */
@@ -59,34 +62,48 @@ public final class PendingEffects {
         OutboxQueue left = outbox(name).after(acknowledged.upTo());
         TreePMap<String, OutboxQueue> after =
                 left.size() == 0 ? outboxes.minus(name) : outboxes.plus(name, left);
-        PendingEffects next = new PendingEffects(byKey, byTime, after, written);
+        PendingEffects next = new PendingEffects(byKey, byTime, after, written, timerBytes);
         return acknowledged.written() ? next.withWritten(name, acknowledged.upTo()) : next;
     }
 
     /** A late acknowledgement does not lower what was written. */
     public PendingEffects withWritten(String outbox, EventId upTo) {
         return new PendingEffects(
-                byKey, byTime, outboxes, written.plus(outbox, written(outbox).max(upTo)));
+                byKey,
+                byTime,
+                outboxes,
+                written.plus(outbox, written(outbox).max(upTo)),
+                timerBytes);
     }
 
     private PendingEffects withoutTimer(String key) {
         ScheduledTimer timer = byKey.get(key);
         return timer == null
                 ? this
-                : new PendingEffects(byKey.minus(key), byTime.minus(timer), outboxes, written);
+                : new PendingEffects(
+                        byKey.minus(key),
+                        byTime.minus(timer),
+                        outboxes,
+                        written,
+                        timerBytes - timer.sizeBytes());
     }
 
     /** Replaces the timer with the same key. */
     public PendingEffects with(ScheduledTimer timer) {
         ScheduledTimer before = byKey.get(timer.key());
         TreePSet<ScheduledTimer> others = before == null ? byTime : byTime.minus(before);
+        long bytes = before == null ? timerBytes + timer.sizeBytes() : timerBytes;
         return new PendingEffects(
-                byKey.plus(timer.key(), timer), others.plus(timer), outboxes, written);
+                byKey.plus(timer.key(), timer), others.plus(timer), outboxes, written, bytes);
     }
 
     public PendingEffects with(String outbox, OutboxEvent event) {
         return new PendingEffects(
-                byKey, byTime, outboxes.plus(outbox, outbox(outbox).plus(event)), written);
+                byKey,
+                byTime,
+                outboxes.plus(outbox, outbox(outbox).plus(event)),
+                written,
+                timerBytes);
     }
 
     /** Those effects without the cancellations of timers that do not exist. */
@@ -105,6 +122,18 @@ public final class PendingEffects {
     /** In the order in which they fire. */
     public SortedSet<ScheduledTimer> timers() {
         return byTime;
+    }
+
+    /** The sum of {@link ScheduledTimer#sizeBytes}. */
+    public long timerBytes() {
+        return timerBytes;
+    }
+
+    /** The sum of {@link OutboxQueue#sizeBytes}. */
+    public long outboxBytes() {
+        long sum = 0;
+        for (OutboxQueue each : outboxes.values()) sum += each.sizeBytes();
+        return sum;
     }
 
     public Optional<ScheduledTimer> nextTimer() {

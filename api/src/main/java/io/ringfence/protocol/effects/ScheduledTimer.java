@@ -11,6 +11,9 @@ public record ScheduledTimer(String key, long atMillis, int failures)
     private static final long FIRST_PAUSE_MILLIS = 1_000;
     private static final long PAUSE_MILLIS_MAX = 300_000;
 
+    /** Roughly the heap that a timer takes beside its key. */
+    private static final int OVERHEAD_BYTES = 160;
+
     public ScheduledTimer {
         if (atMillis < 0 || failures < 0) {
             throw new IllegalArgumentException(
@@ -26,6 +29,11 @@ public record ScheduledTimer(String key, long atMillis, int failures)
     public ScheduledTimer postponed(long nowMillis) {
         long pause = Math.min(FIRST_PAUSE_MILLIS << Math.min(failures, 10), PAUSE_MILLIS_MAX);
         return new ScheduledTimer(key, nowMillis + pause, failures + 1);
+    }
+
+    /** What the timer counts towards the limit of its group. */
+    public long sizeBytes() {
+        return OVERHEAD_BYTES + 2L * key.length();
     }
 
     ScheduledTimer notBefore(long earliestMillis) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A node that runs {@link ManyGroups}, and its reports. */
 final class ManyGroupsNode {
@@ -48,6 +49,15 @@ final class ManyGroupsNode {
      * @param settings Ringfence settings, in the form that {@code -D} takes
      */
     void start(int groups, long pauseMillis, String... settings) {
+        start(
+                ManyGroups.class,
+                groups,
+                pauseMillis,
+                Stream.of(settings).map("-D"::concat).toList());
+    }
+
+    /** Starts an application that takes the same arguments, with those JVM options. */
+    void start(Class<?> main, int groups, long pauseMillis, List<String> options) {
         List<String> jvm = new ArrayList<>(SharedClasses.options());
         jvm.add("-Dlogback.configurationFile=io/ringfence/app/logback.xml");
         jvm.add("-Dringfence.replica=" + place.replica());
@@ -59,12 +69,12 @@ final class ManyGroupsNode {
             String address = seeds.get(i).address();
             jvm.add("-Dakka.cluster.seed-nodes." + i + "=akka://ringfence@" + address);
         }
-        for (String setting : settings) jvm.add("-D" + setting);
+        jvm.addAll(options);
         String classes = Path.of("target", "test-classes").toAbsolutePath().toString();
         jvm.addAll(List.of("-cp", NodeProcess.jar() + File.pathSeparator + classes));
         place.start(
                 List.of(
-                        ManyGroups.class.getName(),
+                        main.getName(),
                         place.dataDirectory().toString(),
                         Integer.toString(groups),
                         Long.toString(pauseMillis)),
@@ -73,7 +83,21 @@ final class ManyGroupsNode {
 
     /** Empty while it starts. */
     Map<String, Seen> groups() {
-        String question = "q" + ++asked;
+        Map<String, Seen> groups = new TreeMap<>();
+        for (String word : ask("q").orElse(List.of())) {
+            String[] parts = word.split("[=:]");
+            groups.put(
+                    parts[0],
+                    new Seen(parts[1], Long.parseLong(parts[2]), Long.parseLong(parts[3])));
+        }
+        return groups;
+    }
+
+    /**
+     * The words with which the application responds to a line of input; empty without a response.
+     */
+    Optional<List<String>> ask(String topic) {
+        String question = topic + ++asked;
         try {
             OutputStream in = place.process().input();
             in.write((question + "\n").getBytes(StandardCharsets.UTF_8));
@@ -81,16 +105,8 @@ final class ManyGroupsNode {
         } catch (IOException e) {
             throw new UncheckedIOException(place.process().lastLines(20), e);
         }
-        if (!Await.holds(ANSWER, () -> answer(question).isPresent())) return Map.of();
-        Map<String, Seen> groups = new TreeMap<>();
-        for (String word : answer(question).orElseThrow().split(" ")) {
-            String[] parts = word.split("[=:]");
-            if (parts.length < 4) continue;
-            groups.put(
-                    parts[0],
-                    new Seen(parts[1], Long.parseLong(parts[2]), Long.parseLong(parts[3])));
-        }
-        return groups;
+        if (!Await.holds(ANSWER, () -> answer(question).isPresent())) return Optional.empty();
+        return answer(question).map(line -> Stream.of(line.split(" ")).skip(1).toList());
     }
 
     private Optional<String> answer(String question) {

@@ -3,6 +3,9 @@ package io.ringfence.internal.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.api.internal.client.Backlogs;
+import io.ringfence.protocol.LeaderSettings;
+import io.ringfence.protocol.session.EffectsLimits;
 import java.util.function.IntSupplier;
 
 /**
@@ -13,29 +16,39 @@ import java.util.function.IntSupplier;
 public final class MemoryBudget {
     public static final String SETTING = "ringfence.heap.budget";
 
-    /** The kinds of buffers. Their shares add up to the whole budget. */
+    private static final long KIB = 1 << 10;
+    private static final long MIB = 1 << 20;
+    private static final int STANDARD_PENDING_BYTES = LeaderSettings.standard().pendingBytesMax();
+
+    /** The kinds of buffers, each with its share, and with the least that lets a group work. */
     public enum Buffer {
         /** The entries that the replica and the leader keep in memory. */
-        LOG(50),
-        /** The changes from which watches resume. */
-        WATCHES(10),
+        LOG(50, 0),
+        /** The bodies and unsent responses of HTTP clients. The groups do not divide it. */
+        HTTP(12, 8 * MIB),
         /** The undelivered events of all outboxes. */
-        OUTBOXES(10),
-        /** The bodies and unsent responses of HTTP clients, which the groups do not divide. */
-        HTTP(10),
-        /** The requests that wait for their outcome on this node. */
-        REQUESTS(7),
+        OUTBOXES(10, 512 * KIB),
+        /** The changes from which watches resume. */
+        WATCHES(8, MIB),
+        /** The requests that wait in the router for their outcome. */
+        REQUESTS(6, 512 * KIB),
         /** The commands that the leader has accepted, and that are not yet committed. */
-        PENDING(7),
-        /** The replies that sessions remember. */
-        REPLIES(3),
-        /** The appends that wait for a replica. */
-        APPENDS(3);
+        PENDING(6, 512 * KIB),
+        /** The messages on their way to one other node. The groups do not divide it. */
+        BACKLOG(4, Backlogs.BYTES_MIN),
+        /** The appends and chunks that wait while the replica writes. */
+        INBOX(2, 0),
+        /** The queries that wait for the local replica. */
+        READS(1, MIB),
+        /** The watches that wait for a change. */
+        WATCHERS(1, MIB);
 
         private final int percent;
+        private final long bytesMin;
 
-        Buffer(int percent) {
+        Buffer(int percent, long bytesMin) {
             this.percent = percent;
+            this.bytesMin = bytesMin;
         }
 
         public int percent() {
@@ -88,12 +101,66 @@ public final class MemoryBudget {
     /** The share of one group's buffer. */
     public long bytes(Buffer buffer) {
         long shareBytes = totalBytes * buffer.percent / 100;
-        return buffer == Buffer.HTTP ? shareBytes : shareBytes / groups.getAsInt();
+        boolean divided = buffer != Buffer.HTTP && buffer != Buffer.BACKLOG;
+        return Math.max(buffer.bytesMin, divided ? shareBytes / groups.getAsInt() : shareBytes);
+    }
+
+    /**
+     * The limit for one group's timers, and again for the replies in its sessions. Both are part of
+     * the state, so they take nothing from the buffers.
+     */
+    public long stateBytes() {
+        return Math.max(4 * MIB, totalBytes / 2 / groups.getAsInt());
     }
 
     /** The limit of a buffer that also has a setting of its own. */
     public long bytes(Buffer buffer, SizeSetting setting) {
         return setting.raised() ? setting.bytes() : Math.min(setting.bytes(), bytes(buffer));
+    }
+
+    /** The limit for a group's changes. Unlike the others, that setting is for the whole node. */
+    public long changeBytes(SizeSetting kept, int changeBytesMax, boolean givingBack) {
+        long asked = kept.bytes() / groups.getAsInt();
+        long limit = kept.raised() ? asked : Math.min(asked, bytes(Buffer.WATCHES));
+        long largest = Math.min(asked, changeBytesMax + KIB);
+        return Math.max(largest, givingBack ? limit / 2 : limit);
+    }
+
+    /** One outbox leaves a quarter of the share, so that it blocks no other outbox. */
+    public EffectsLimits effects(SizeSetting outbox) {
+        if (outbox.raised()) return new EffectsLimits(outbox.bytes(), Long.MAX_VALUE, stateBytes());
+        long share = bytes(Buffer.OUTBOXES);
+        return new EffectsLimits(Math.min(outbox.bytes(), share / 4 * 3), share, stateBytes());
+    }
+
+    /** The leader's settings, with the uncommitted bytes that this group may have now. */
+    public LeaderSettings limit(LeaderSettings leader) {
+        if (leader.pendingBytesMax() > STANDARD_PENDING_BYTES) return leader;
+        long share = Math.max(bytes(Buffer.PENDING), leader.commandBytesMax());
+        return new LeaderSettings(
+                leader.electionTimeoutMillis(),
+                leader.checkQuorumMillis(),
+                leader.heartbeatMillis(),
+                leader.retransmitMillis(),
+                leader.backoffMillis(),
+                leader.batchEntriesMax(),
+                leader.batchBytesMax(),
+                leader.windowMax(),
+                leader.pendingEntriesMax(),
+                (int) Math.min(leader.pendingBytesMax(), share),
+                leader.commandBytesMax(),
+                leader.clockJumpMaxMillis());
+    }
+
+    /** The limit for waiting requests. They must be able to fill a raised limit of the leader. */
+    public long requestBytes(LeaderSettings leader) {
+        boolean raised = leader.pendingBytesMax() > STANDARD_PENDING_BYTES;
+        return Math.max(bytes(Buffer.REQUESTS), raised ? leader.pendingBytesMax() : 0);
+    }
+
+    /** The limit for a replica's inbox. A healthy leader sends a whole window without waiting. */
+    public long inboxBytes(LeaderSettings leader) {
+        return Math.max(bytes(Buffer.INBOX), (long) leader.windowMax() * leader.batchBytesMax());
     }
 
     /**

@@ -8,6 +8,7 @@ import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.session.EffectsLimits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The timers and the outboxes that the local replica has applied, and the state of their handlers
@@ -35,7 +37,7 @@ public final class GroupEffects {
     }
 
     private final LongSupplier wallMillis;
-    private final long outboxBytesMax;
+    private final Supplier<EffectsLimits> limits;
     private final Set<String> handled = ConcurrentHashMap.newKeySet();
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
     private final Map<String, Call> calls = new ConcurrentHashMap<>();
@@ -45,22 +47,27 @@ public final class GroupEffects {
     private volatile PendingEffects applied = PendingEffects.NONE;
     private volatile boolean used;
 
-    /** An outbox that has reached {@code outboxBytesMax} accepts no further events. */
     public GroupEffects(
-            MeterFactory meterFactory, Tags tags, LongSupplier wallMillis, long outboxBytesMax) {
+            MeterFactory meterFactory,
+            Tags tags,
+            LongSupplier wallMillis,
+            Supplier<EffectsLimits> limits) {
         this.wallMillis = wallMillis;
-        this.outboxBytesMax = outboxBytesMax;
+        this.limits = limits;
         this.metrics = new EffectsMetrics(meterFactory, tags, this::status, this::status);
     }
 
     /** Without metrics, and without a limit. */
     public static GroupEffects none() {
         return new GroupEffects(
-                new MeterFactory(), Tags.empty(), System::currentTimeMillis, Long.MAX_VALUE);
+                new MeterFactory(),
+                Tags.empty(),
+                System::currentTimeMillis,
+                () -> EffectsLimits.NONE);
     }
 
-    public long outboxBytesMax() {
-        return outboxBytesMax;
+    public EffectsLimits limits() {
+        return limits.get();
     }
 
     public EffectsMetrics metrics() {
@@ -72,7 +79,7 @@ public final class GroupEffects {
     public void applied(PendingEffects now) {
         if (now == applied) return;
         if (!now.isEmpty()) used = true;
-        metrics.register(now.outboxes().keySet());
+        metrics.registerWaiting(now.outboxes().keySet(), handled);
         synchronized (this) {
             applied = now;
             notifyAll();
@@ -86,7 +93,7 @@ public final class GroupEffects {
         if (!handled.add(outbox)) {
             throw new IllegalArgumentException("the outbox " + outbox + " already has a handler");
         }
-        metrics.register(Set.of(outbox));
+        metrics.registerHandled(outbox);
     }
 
     public void removeHandler(String outbox) {

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
 public final class LeaderDecisions {
     private record Computed(EntryId at, DecidingState<?> state) {}
 
-    /** The sessions of the local replica after an entry. */
-    private record AppliedSessions(Index at, Sessions sessions) {}
+    /** The sessions of the local replica after an entry, and that entry's steady time. */
+    public record AppliedSessions(Index at, Sessions sessions, long steadyMillis) {}
 
     private final int version;
     private final int format;
@@ -41,7 +41,7 @@ public final class LeaderDecisions {
     private final GroupEffects effects;
     private final boolean hasTimers;
     private final AtomicReference<Computed> computed = new AtomicReference<>();
-    private volatile AppliedSessions applied = new AppliedSessions(Index.ZERO, Sessions.NONE);
+    private volatile AppliedSessions applied = new AppliedSessions(Index.ZERO, Sessions.NONE, 0);
 
     private LeaderDecisions(String group, StateMachine<?, ?, ?> machine, GroupEffects effects) {
         this.effects = effects;
@@ -104,8 +104,12 @@ public final class LeaderDecisions {
     }
 
     /** The local replica reports its sessions, so that a full group recognizes a retry. */
-    public void applied(EntryId at, Sessions sessions) {
-        applied = new AppliedSessions(at.index(), sessions);
+    public void applied(EntryId at, Sessions sessions, long steadyMillis) {
+        applied = new AppliedSessions(at.index(), sessions, steadyMillis);
+    }
+
+    public AppliedSessions applied() {
+        return applied;
     }
 
     /** Called after each step of the leader on this node. */

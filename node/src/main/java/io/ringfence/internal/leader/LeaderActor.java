@@ -12,7 +12,10 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ClusterEvent;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Backlogs;
+import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.RuleLog;
 import io.ringfence.internal.context.ServingText;
 import io.ringfence.internal.membership.GroupNodes;
@@ -61,6 +64,7 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.session.Sessions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -96,7 +100,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private final TimerScheduler<LeaderMessage> timers;
     private final LeaderRules rules;
     private final Requests requests;
-    private final ResponseBatches responses = new ResponseBatches();
+    private final ResponseBatches responses;
 
     private LeaderState state;
     private final Successor successor;
@@ -107,6 +111,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     // The last epoch that a quorum granted to this leader. Announcements carry no other term.
     private Term epoch = Term.ZERO;
     private long announcedAtMillis;
+    private long closedAtMillis;
     private long reannounceMillis = FIRST_REANNOUNCE_MILLIS;
     private final FailoverTimeline timeline;
     private final Drain drain = new Drain();
@@ -144,11 +149,15 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         this.localReplica = siblings.replica();
         this.group = siblings.group();
         this.manager = siblings.manager();
+        this.responses = new ResponseBatches(Backlogs.of(context.getSystem()));
         this.requests = Requests.of(shared, responses);
         this.timers = timers;
         this.groupNodes = GroupNodes.of(context.getSystem(), shared);
         LeaderState blank =
-                LeaderState.blank(shared.roster(), shared.replica(), shared.settings().leader());
+                LeaderState.blank(
+                        shared.roster(),
+                        shared.replica(),
+                        shared.budget().limit(shared.settings().leader()));
         LeaderState input = rules.on(blank, replicasPresent()).state();
         this.state =
                 resigned.map(
@@ -332,9 +341,38 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
             Optional<Requests.Caller> caller = Requests.Caller.of(request);
             if (caller.isEmpty()) getContext().getSelf().tell(request);
             else if (drain.started()) rejectNotServing(caller.get());
-            else messages.add(requests.register(request, caller.get(), shared));
+            else if (admits(request, caller.get())) {
+                messages.add(requests.register(request, caller.get(), shared));
+            }
         }
         return messages.isEmpty() ? flushOrStop() : decide(messages);
+    }
+
+    /** Rejects the request, and returns false, if the sessions have no room for its reply. */
+    private boolean admits(LeaderMessage request, Requests.Caller caller) {
+        Sessions sessions = shared.decisions().applied().sessions();
+        if (sessions.isEmpty() || !(state.serving() instanceof ServingState.Serving)) return true;
+        Optional<Rejection> full =
+                SessionMemory.rejection(request, sessions, shared.budget().stateBytes());
+        if (full.isPresent()) responses.add(caller, new Outcome.Rejected<>(full.get()));
+        return full.isEmpty();
+    }
+
+    /** Sends itself the requests that close sessions. No client waits for their outcomes. */
+    private void closeSessions() {
+        closedAtMillis = state.clock().nowMillis();
+        if (!(state.serving() instanceof ServingState.Serving)) return;
+        LeaderDecisions.AppliedSessions applied = shared.decisions().applied();
+        long stepsMillis = state.replication().orElseThrow().log().stepsMillis();
+        long steadyMillis = LeaderRules.timeMillis(state) - stepsMillis;
+        long bytesMax = shared.budget().stateBytes();
+        ActorRef<RouterMessage> nobody = getContext().getSystem().ignoreRef();
+        for (EntryId session :
+                SessionMemory.toClose(
+                        applied.sessions(), applied.steadyMillis(), steadyMillis, bytesMax)) {
+            Payload id = SessionFormat.encode(session);
+            getContext().getSelf().tell(new Query(0, id, false, true, nobody));
+        }
     }
 
     /** The response is sent when the new epoch is published as {@code Serving}. */
@@ -401,6 +439,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         ticks.afterTick(requests.isEmpty() && !drain.started() && rules.isIdle(state));
         long nowMillis = state.clock().nowMillis();
         shared.published().clockWarnings(clocks.check(nowMillis, ClockReport.of(state), logger()));
+        if (nowMillis - closedAtMillis >= SessionMemory.INTERVAL_MILLIS) closeSessions();
         // The announcement may have been lost, or have arrived before the node's router started.
         if (nowMillis - announcedAtMillis >= reannounceMillis) {
             announce(state.serving());

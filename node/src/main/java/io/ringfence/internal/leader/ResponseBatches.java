@@ -2,6 +2,7 @@ package io.ringfence.internal.leader;
 
 import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.RequestBatches;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.Payload;
@@ -20,6 +21,12 @@ final class ResponseBatches {
     /** Remote routers that accept batched responses. Earlier releases do not. */
     private final Set<ActorRef<RouterMessage>> batchingRouters = new HashSet<>();
 
+    private final Backlogs backlogs;
+
+    ResponseBatches(Backlogs backlogs) {
+        this.backlogs = backlogs;
+    }
+
     void enableBatching(ActorRef<RouterMessage> router) {
         batchingRouters.add(router);
     }
@@ -32,6 +39,11 @@ final class ResponseBatches {
     void add(Requests.Caller caller, Outcome<Payload> outcome) {
         waiting.computeIfAbsent(caller.replyTo(), router -> new ArrayList<>())
                 .add(new RouterMessage.Settled(caller.id(), outcome));
+    }
+
+    /** Adds the state machine's reply, which may be large, if the router's node has room for it. */
+    void addReply(Requests.Caller caller, Outcome<Payload> outcome, boolean isWrite) {
+        add(caller, backlogs.admit(caller.replyTo(), outcome, isWrite));
     }
 
     void send() {

@@ -6,6 +6,9 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.ringfence.EffectsStatus;
 import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.session.EffectsLimits;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * The metrics of timers and outboxes. Those of an outbox appear with its handler or its first
- * event.
+ * event. Beyond {@link EffectsLimits#OUTBOXES_MAX} names, those of unused outboxes are removed.
  */
 public final class EffectsMetrics {
     private final MeterFactory meterFactory;
@@ -23,7 +26,9 @@ public final class EffectsMetrics {
     private final Function<String, OutboxStatus> outboxes;
     private final Timer lateness;
     private final Counter postponed;
-    private final Map<String, Counter> deliveryFailures = new ConcurrentHashMap<>();
+    private final Map<String, OutboxMeters> meters = new ConcurrentHashMap<>();
+
+    private record OutboxMeters(List<Gauge> gauges, Counter failures) {}
 
     public EffectsMetrics(
             MeterFactory meterFactory,
@@ -64,47 +69,84 @@ public final class EffectsMetrics {
     }
 
     public void deliveryFailed(String outbox) {
-        deliveryFailures.computeIfAbsent(outbox, this::register).increment();
+        meters.computeIfAbsent(outbox, this::register).failures().increment();
     }
 
-    public void register(Set<String> names) {
-        for (String outbox : names) deliveryFailures.computeIfAbsent(outbox, this::register);
+    public void registerHandled(String outbox) {
+        meters.computeIfAbsent(outbox, this::register);
+    }
+
+    /** Registers the outboxes that contain events, as far as there is room. */
+    public void registerWaiting(Set<String> waiting, Set<String> handled) {
+        for (String outbox : waiting) {
+            if (meters.containsKey(outbox)) continue;
+            if (isFull(handled)) removeExcept(waiting, handled);
+            if (isFull(handled)) return;
+            meters.computeIfAbsent(outbox, this::register);
+        }
+    }
+
+    private boolean isFull(Set<String> handled) {
+        return meters.size() >= EffectsLimits.OUTBOXES_MAX + handled.size();
+    }
+
+    private void removeExcept(Set<String> waiting, Set<String> handled) {
+        for (String outbox : meters.keySet()) {
+            if (waiting.contains(outbox) || handled.contains(outbox)) continue;
+            OutboxMeters unused = meters.remove(outbox);
+            unused.gauges().forEach(meterFactory::remove);
+            meterFactory.remove(unused.failures());
+        }
     }
 
     private long callAgeMillis(String outbox) {
         return outboxes.apply(outbox).call().map(OutboxStatus.Call::ageMillis).orElse(0L);
     }
 
-    private Counter register(String outbox) {
+    private OutboxMeters register(String outbox) {
         Tags own = tags.and("outbox", outbox);
-        meterFactory.gauge(
-                "ringfence.outbox.events",
-                own,
-                "Events that are not acknowledged yet.",
-                () -> outboxes.apply(outbox).events());
-        meterFactory.gauge(
-                Gauge.builder("ringfence.outbox.size", () -> outboxes.apply(outbox).bytes())
-                        .baseUnit("bytes")
-                        .tags(own)
-                        .description("The size of these events."));
-        meterFactory.gauge(
-                Gauge.builder(
-                                "ringfence.outbox.age",
-                                () -> outboxes.apply(outbox).ageMillis() / 1e3)
-                        .baseUnit("seconds")
-                        .tags(own)
-                        .description("How long the oldest of these events has waited, or 0."));
-        meterFactory.gauge(
-                Gauge.builder("ringfence.outbox.call.age", () -> callAgeMillis(outbox) / 1e3)
-                        .baseUnit("seconds")
-                        .tags(own)
-                        .description("How long the current call of the handler has taken, or 0."));
-        meterFactory.gauge(
-                "ringfence.outbox.stopped",
-                own,
-                "1 while delivery waits for an operator to accept the read model's position.",
-                () -> outboxes.apply(outbox).stopped().isPresent() ? 1 : 0);
-        return meterFactory.counter(
-                "ringfence.outbox.failures", own, "Attempts to deliver that failed.");
+        List<Gauge> gauges = new ArrayList<>();
+        gauges.add(
+                meterFactory.gauge(
+                        "ringfence.outbox.events",
+                        own,
+                        "Events that are not acknowledged yet.",
+                        () -> outboxes.apply(outbox).events()));
+        gauges.add(
+                meterFactory.gauge(
+                        Gauge.builder("ringfence.outbox.size", () -> outboxes.apply(outbox).bytes())
+                                .baseUnit("bytes")
+                                .tags(own)
+                                .description("The size of these events.")));
+        gauges.add(
+                meterFactory.gauge(
+                        Gauge.builder(
+                                        "ringfence.outbox.age",
+                                        () -> outboxes.apply(outbox).ageMillis() / 1e3)
+                                .baseUnit("seconds")
+                                .tags(own)
+                                .description(
+                                        "How long the oldest of these events has waited, or 0.")));
+        gauges.add(
+                meterFactory.gauge(
+                        Gauge.builder(
+                                        "ringfence.outbox.call.age",
+                                        () -> callAgeMillis(outbox) / 1e3)
+                                .baseUnit("seconds")
+                                .tags(own)
+                                .description(
+                                        "How long the current call of the handler has taken, or"
+                                                + " 0.")));
+        gauges.add(
+                meterFactory.gauge(
+                        "ringfence.outbox.stopped",
+                        own,
+                        "1 while delivery waits for an operator to accept the read model's"
+                                + " position.",
+                        () -> outboxes.apply(outbox).stopped().isPresent() ? 1 : 0));
+        return new OutboxMeters(
+                gauges,
+                meterFactory.counter(
+                        "ringfence.outbox.failures", own, "Attempts to deliver that failed."));
     }
 }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * threads each keep a position, and learn when they have fallen behind.
  */
 public final class ChangeHistory<R> {
-    /** Roughly the memory that a decoded change takes in addition to its bytes. */
+    /** Roughly the memory that a change takes in addition to its bytes. */
     static final int OVERHEAD_BYTES = 256;
 
     /** Changes per read, so that a reader never blocks the replica's thread for long. */
@@ -125,11 +125,16 @@ public final class ChangeHistory<R> {
                     "a change of " + size + " bytes is larger than one may be, " + changeBytesMax);
         }
         synchronized (this) {
-            kept.add(at, change, encoded);
+            kept.add(at, encoded);
             bytes += size + OVERHEAD_BYTES;
-            long limit = bytesMax.getAsLong();
-            while (bytes > limit) forgetOldest();
+            trim();
         }
+    }
+
+    /** Drops the oldest changes above the limit, which may also fall while nothing is added. */
+    synchronized void trim() {
+        long limit = bytesMax.getAsLong();
+        while (bytes > limit) forgetOldest();
     }
 
     private void forgetOldest() {

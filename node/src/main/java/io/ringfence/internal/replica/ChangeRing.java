@@ -1,6 +1,5 @@
 package io.ringfence.internal.replica;
 
-import io.ringfence.api.Change;
 import io.ringfence.api.Codec;
 import io.ringfence.protocol.EntryId;
 import java.util.ArrayList;
@@ -13,7 +12,7 @@ import java.util.List;
  * collector. Not thread-safe.
  */
 final class ChangeRing<R> {
-    /** A larger change mostly shares its bytes with the state, and a copy would double them. */
+    /** A larger change keeps its own array, which is cheaper than copying it into the buffer. */
     static final int ENCODED_BYTES_MAX = 1_024;
 
     private static final int CAPACITY_MIN = 16;
@@ -80,7 +79,7 @@ final class ChangeRing<R> {
         return objects.get(slot);
     }
 
-    void add(EntryId at, R change, byte[] encoded) {
+    void add(EntryId at, byte[] encoded) {
         if (size == objects.size()) resizeSlots(2 * size);
         boolean small = encoded.length <= ENCODED_BYTES_MAX;
         long needed = bufferedBytes() + (small ? encoded.length : 0);
@@ -91,7 +90,7 @@ final class ChangeRing<R> {
         fields[slot * FIELDS + START] = written;
         fields[slot * FIELDS + BYTES] = encoded.length;
         if (small) write(encoded);
-        else objects.set(slot, new KeptChange<>(new Change<>(at, change), encoded.length));
+        else objects.set(slot, new KeptChange<>(at, encoded, codec));
     }
 
     /** Frees memory when little of it is in use, because the groups of a node share a limit. */

@@ -17,6 +17,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Decision;
+import io.ringfence.protocol.session.EffectsLimits;
 import java.security.SecureRandom;
 import java.util.Optional;
 
@@ -120,8 +121,8 @@ record EventDecider<S, C>(
     }
 
     @Override
-    public long outboxBytesMax() {
-        return decisions.effects().outboxBytesMax();
+    public EffectsLimits limits() {
+        return decisions.effects().limits();
     }
 
     @Override

@@ -8,19 +8,23 @@ import akka.actor.typed.PreRestart;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.ReplicaMessage.Deliver;
 import io.ringfence.internal.message.ReplicaMessage.DeliverAll;
 import io.ringfence.internal.message.ReplicaMessage.Initialize;
 import io.ringfence.internal.message.ReplicaMessage.Next;
 import io.ringfence.internal.message.ReplicaMessage.ToMachine;
+import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -29,12 +33,22 @@ import java.util.stream.Stream;
  * overflow the stack and crash the JVM (akka-core#29933, fixed in 2.9).
  */
 final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
+    /** How many messages may wait, and how many bytes of entries and chunks. */
+    record Capacity(int messages, LongSupplier bytes) {
+        static Capacity of(GroupContext shared) {
+            return new Capacity(
+                    shared.settings().stashCapacity(),
+                    () -> shared.budget().inboxBytes(shared.settings().leader()));
+        }
+    }
+
     private final ActorRef<ReplicaMessage> self;
-    private final int capacity;
+    private final Capacity capacity;
     private final Consumer<ToMachine> machine;
     private final Consumer<List<Message.Append>> ahead;
     private final Queue<ReplicaMessage> waiting = new ArrayDeque<>();
     private final Runnable ended;
+    private long waitingBytes;
     private boolean open;
     private boolean wakeUpPending;
 
@@ -46,14 +60,14 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
     /**
      * The inbox starts closed.
      *
-     * @param capacity the maximum number of queued messages; further ones become dead letters
+     * @param capacity further messages become dead letters. Entries and chunks are sent again
      * @param machine receives the messages for the state machine, without delay
      * @param ahead receives all queued appends in order, whenever another one arrives
      * @param ended called when the replica stops, or restarts with other data
      */
     Inbox(
             ActorRef<ReplicaMessage> self,
-            int capacity,
+            Capacity capacity,
             Consumer<ToMachine> machine,
             Consumer<List<Message.Append>> ahead,
             Runnable ended) {
@@ -103,8 +117,11 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
         if (command instanceof Next) return takeNext(context, replica);
         if (command instanceof OwnedReplica.Lost m) return lose(m.cause());
         if (open && waiting.isEmpty()) return take(context, command, replica);
-        if (waiting.size() < capacity) {
+        long bytes = bytes(command);
+        if (waiting.size() < capacity.messages()
+                && (bytes == 0 || waitingBytes < capacity.bytes().getAsLong())) {
             waiting.add(command);
+            waitingBytes += bytes;
             if (isAppend(command)) offerAppends(waiting.stream());
         } else {
             context.asJava().getSystem().deadLetters().tell(command);
@@ -165,10 +182,27 @@ final class Inbox extends BehaviorInterceptor<ReplicaMessage, ReplicaMessage> {
         List<Deliver> run = new ArrayList<>();
         while (waiting.peek() instanceof Deliver m && follows(m, run)) {
             run.add(m);
-            waiting.remove();
+            remove();
         }
-        if (run.isEmpty()) return waiting.remove();
+        if (run.isEmpty()) return remove();
         return run.size() == 1 ? run.get(0) : new DeliverAll(run);
+    }
+
+    private ReplicaMessage remove() {
+        ReplicaMessage first = waiting.remove();
+        waitingBytes -= bytes(first);
+        return first;
+    }
+
+    private static long bytes(ReplicaMessage command) {
+        long bytes = 0;
+        if (command instanceof Deliver m && m.message() instanceof Message.Append append) {
+            for (Entry entry : append.entries()) bytes += entry.sizeBytes();
+        } else if (command instanceof ReplicaMessage.DeliverChunk m
+                && m.snapshotChunkMessage() instanceof SnapshotChunkMessage.ChunkFetched chunk) {
+            bytes = chunk.bytes().size();
+        }
+        return bytes;
     }
 
     private static boolean follows(Deliver m, List<Deliver> run) {

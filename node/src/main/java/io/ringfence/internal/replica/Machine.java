@@ -115,6 +115,7 @@ public final class Machine<S, C, R> {
     /** A new instance in the initial state. Also clears the change history. */
     Machine<S, C, R> reset() {
         changes.restartAfter(EntryId.ZERO);
+        decisions.applied(EntryId.ZERO, Sessions.NONE, 0);
         return new Machine<>(rules, replyBytesMax, changes, decisions);
     }
 
@@ -128,10 +129,11 @@ public final class Machine<S, C, R> {
         machine.sessions = restored.sessions();
         machine.effects = restored.effects();
         decisions.effects().applied(restored.effects());
-        decisions.applied(snapshot.at(), restored.sessions());
         machine.applied = snapshot.at();
         machine.stampMillis = snapshot.position().stampMillis();
         machine.stepsMillis = snapshot.position().stepsMillis();
+        decisions.applied(
+                snapshot.at(), restored.sessions(), machine.stampMillis - machine.stepsMillis);
         machine.version = snapshot.position().version();
         machine.useFormat(snapshot.position().format());
         machine.appliedDigest.resumeFrom(snapshot.chain());
@@ -207,7 +209,7 @@ public final class Machine<S, C, R> {
     void publishChanges() {
         changes.publishUpTo(applied);
         decisions.effects().applied(effects);
-        decisions.applied(applied, sessions);
+        decisions.applied(applied, sessions, stampMillis - stepsMillis);
     }
 
     EntryId applied() {

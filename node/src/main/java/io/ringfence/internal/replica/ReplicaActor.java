@@ -91,6 +91,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final Siblings siblings;
     private final ReplicaRules rules;
     private final StateMachine<?, ?, ?> stateMachine;
+    private final ChangeHistory<?> changes;
     private final SnapshotChunks chunks;
     private final Applier<?, ?, ?> applier;
     private final Snapshots snapshots;
@@ -140,6 +141,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.storage = storage;
         this.siblings = siblings;
         this.stateMachine = machine.rules();
+        this.changes = machine.changes();
         this.chunks = SnapshotChunks.of(context, shared, storage);
         this.metrics = shared.metrics().replica();
         this.applier =
@@ -153,7 +155,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.inbox =
                 new Inbox(
                         context.getSelf(),
-                        shared.settings().stashCapacity(),
+                        Inbox.Capacity.of(shared),
                         applier::handle,
                         this::applyEarly,
                         this::onEnded);
@@ -271,6 +273,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     private Effect<Event, ReplicaState> onWake(ReplicaState state) {
         ticks.afterTick(rules.isIdle(volatileState));
+        changes.trim();
         removalDetector
                 .poll(rules.liveLeader(state, volatileState).isPresent())
                 .ifPresent(siblings.group()::tell);

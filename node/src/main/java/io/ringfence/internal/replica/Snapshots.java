@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.membership.GroupNodes;
@@ -172,8 +173,16 @@ final class Snapshots {
             completeLocalRead(message);
             return;
         }
+        GroupNodes.of(system, shared).node(to).ifPresent(node -> send(node.replica(), message));
+    }
+
+    private void send(ActorRef<ReplicaMessage> to, SnapshotChunkMessage message) {
+        Backlogs backlogs = Backlogs.of(system);
+        if (backlogs.isStalled(to)) return;
         shared.metrics().replica().sent(message);
-        ReplicaMessage delivery = new ReplicaMessage.DeliverChunk(message);
-        GroupNodes.of(system, shared).node(to).ifPresent(node -> node.replica().tell(delivery));
+        to.tell(new ReplicaMessage.DeliverChunk(message));
+        if (message instanceof SnapshotChunkMessage.ChunkFetched m) {
+            backlogs.sent(to, m.bytes().size());
+        }
     }
 }

@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.internal.message.RouterMessage;
@@ -27,6 +28,7 @@ public final class ClientGatewayActor {
         return Behaviors.setup(
                 context -> {
                     ServiceAnswers answers = new ServiceAnswers(context.getExecutionContext());
+                    Backlogs backlogs = Backlogs.of(context.getSystem());
                     ActorRef<ServiceNewsActor.Command> news =
                             context.spawn(
                                     ServiceNewsActor.create(context.getSelf(), router, leads),
@@ -36,7 +38,7 @@ public final class ClientGatewayActor {
                             .onMessage(
                                     ClientWire.Connect.class,
                                     m -> open(m, context.getSelf(), leads.getAsBoolean(), news))
-                            .onAnyMessage(m -> take(m, taker, answers))
+                            .onAnyMessage(m -> take(m, taker, answers, backlogs))
                             .build();
                 });
     }
@@ -54,9 +56,10 @@ public final class ClientGatewayActor {
     private static Behavior<ClientWire.ToNode> take(
             ClientWire.ToNode message,
             Consumer<List<ClientRequest>> taker,
-            ServiceAnswers answers) {
+            ServiceAnswers answers,
+            Backlogs backlogs) {
         if (message instanceof ClientWire.Request m) {
-            taker.accept(List.of(toClientRequest(m, answer -> m.replyTo().tell(answer))));
+            taker.accept(List.of(toClientRequest(m, answer -> m.replyTo().tell(answer), backlogs)));
         } else if (message instanceof ClientWire.Batch m) {
             List<ClientRequest> requests = new ArrayList<>(m.requests().size());
             for (ClientWire.Request one : m.requests()) {
@@ -64,7 +67,7 @@ public final class ClientGatewayActor {
                         m.acceptsResponseBatch()
                                 ? answer -> answers.add(one.replyTo(), answer)
                                 : answer -> one.replyTo().tell(answer);
-                requests.add(toClientRequest(one, respond));
+                requests.add(toClientRequest(one, respond, backlogs));
             }
             taker.accept(requests);
         }
@@ -77,10 +80,16 @@ public final class ClientGatewayActor {
     }
 
     private static ClientRequest toClientRequest(
-            ClientWire.Request request, Consumer<ClientWire.Response> respond) {
+            ClientWire.Request request, Consumer<ClientWire.Response> respond, Backlogs backlogs) {
         Duration within = Duration.ofMillis(request.withinMillis());
+        boolean isWrite =
+                request instanceof ClientWire.SessionRequest
+                        || (request instanceof ClientWire.PlainRequest m && m.isWrite());
         Consumer<Outcome<Payload>> outcome =
-                o -> respond.accept(new ClientWire.Response(request.id(), o));
+                o -> {
+                    Outcome<Payload> admitted = backlogs.admit(request.replyTo(), o, isWrite);
+                    respond.accept(new ClientWire.Response(request.id(), admitted));
+                };
         if (request instanceof ClientWire.PlainRequest m) {
             return new ClientRequest(kindOf(m), m.payload(), within, outcome);
         }

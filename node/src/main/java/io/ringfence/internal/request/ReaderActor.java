@@ -12,6 +12,8 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.WaitingBytes;
+import io.ringfence.internal.config.MemoryBudget.Buffer;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.LeaderMessage;
@@ -98,6 +100,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     private Tick lastReadAt;
     private Optional<Confirmed> confirmed = Optional.empty();
     private long lastId;
+    private long bytes;
 
     public static Behavior<ReaderMessage> create(
             GroupContext shared, ActorRef<ReplicaMessage> replica, ActorRef<RouterMessage> router) {
@@ -146,11 +149,14 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
 
     private Behavior<ReaderMessage> onTake(Take m) {
         ClientRequest request = shared.metrics().router().measured(m.request());
-        if (readings.size() >= shared.settings().requestsMax()) {
+        if (readings.size() >= shared.settings().requestsMax()
+                || bytes >= shared.budget().bytes(Buffer.READS)) {
             long retryAfter = shared.settings().tick().toMillis();
-            request.outcome().accept(new Outcome.Rejected<>(new Rejection.Overloaded(retryAfter)));
+            request.outcome()
+                    .accept(WaitingBytes.overloaded("reads", readings.size(), bytes, retryAfter));
             return this;
         }
+        bytes += WaitingBytes.of(request.payload());
         lastReadAt = shared.timers().tick();
         boolean first = !timers.isTimerActive(new Wake());
         if (first) timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
@@ -287,7 +293,9 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     }
 
     private void complete(long id, Outcome<Payload> outcome) {
-        readings.remove(id).request().outcome().accept(outcome);
+        ClientRequest request = readings.remove(id).request();
+        bytes -= WaitingBytes.of(request.payload());
+        request.outcome().accept(outcome);
     }
 
     private Behavior<ReaderMessage> rejectAll(String reason) {

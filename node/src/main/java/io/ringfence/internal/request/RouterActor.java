@@ -13,10 +13,12 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.DeathWatch;
 import io.ringfence.api.internal.client.PendingRequests;
 import io.ringfence.api.internal.client.RequestBatches;
+import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -116,6 +118,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private final GroupContext shared;
     private final TimerScheduler<RouterMessage> timers;
     private final DeathWatch leaders;
+    private final Backlogs backlogs;
     private final PendingRequests<ActorRef<LeaderMessage>> pendingRequests;
     // Survives a restart, because subscribers do not subscribe again.
     private final Set<ActorRef<ServingState>> subscribers;
@@ -151,6 +154,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         super(context);
         this.timers = timers;
         this.leaders = DeathWatch.of(context, LeaderEnded::new);
+        this.backlogs = Backlogs.of(context.getSystem());
         this.subscribers = subscribers;
         context.setLoggerName(RouterActor.class);
         this.shared = shared;
@@ -193,21 +197,25 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
         }
         long nowMillis = shared.timers().nowMillis();
+        long bytesMax = shared.budget().requestBytes(shared.settings().leader());
         for (ClientRequest each : requests) {
-            add(shared.metrics().router().measured(each), nowMillis);
+            add(shared.metrics().router().measured(each), nowMillis, bytesMax);
         }
         if (!dispatchScheduled) getContext().getSelf().tell(new Dispatch());
         dispatchScheduled = true;
         return this;
     }
 
-    private void add(ClientRequest request, long nowMillis) {
-        if (pendingRequests.size() < shared.settings().requestsMax()) {
+    private void add(ClientRequest request, long nowMillis, long bytesMax) {
+        int count = pendingRequests.size();
+        long bytes = pendingRequests.bytes();
+        if (count < shared.settings().requestsMax()
+                && WaitingBytes.fits(request.payload(), count, bytes, bytesMax)) {
             pendingRequests.add(request, nowMillis);
             return;
         }
         long retryAfter = shared.settings().tick().toMillis();
-        request.outcome().accept(new Outcome.Rejected<>(new Rejection.Overloaded(retryAfter)));
+        request.outcome().accept(WaitingBytes.overloaded("requests", count, bytes, retryAfter));
     }
 
     /** Sends waiting requests to the leader, if one serves. */
@@ -219,6 +227,10 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             return this;
         }
         ActorRef<LeaderMessage> leader = announcement.leader().get();
+        if (backlogs.isFull(leader)) {
+            pendingRequests.holdBack();
+            return this;
+        }
         for (var batch :
                 RequestBatches.of(
                         pendingRequests.assignAllTo(leader), announcement.acceptsBatches())) {
@@ -230,6 +242,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             List<LeaderMessage> requests =
                     batch.stream().map(e -> request(e.id(), e.request())).toList();
             leader.tell(requests.size() == 1 ? requests.get(0) : new LeaderMessage.Batch(requests));
+            backlogs.sent(leader, RequestBatches.bytes(batch));
         }
         return this;
     }

@@ -12,8 +12,10 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.api.internal.wire.WatchFormat;
+import io.ringfence.internal.config.MemoryBudget.Buffer;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.WatchersMessage;
@@ -59,6 +61,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
 
     private List<Watcher> watchers = new ArrayList<>();
     private boolean leaving;
+    private long waitingBytes;
     private long undeliveredBytes;
     private long wakesAtMillis = Long.MAX_VALUE;
 
@@ -118,9 +121,15 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
 
     private Behavior<WatchersMessage> onTake(Take m) {
         if (leaving) return reject(m.request(), notServing(LEAVING));
-        if (watchers.size() >= shared.settings().requestsMax()) {
+        if (watchers.size() >= shared.settings().requestsMax()
+                || waitingBytes >= shared.budget().bytes(Buffer.WATCHERS)) {
             long retryAfter = shared.settings().tick().toMillis();
-            return reject(m.request(), new Rejection.Overloaded(retryAfter));
+            m.request()
+                    .outcome()
+                    .accept(
+                            WaitingBytes.overloaded(
+                                    "watches", watchers.size(), waitingBytes, retryAfter));
+            return this;
         }
         PendingWatch pendingWatch;
         try {
@@ -131,6 +140,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         Watcher watcher =
                 new Watcher(
                         m.request(), pendingWatch, deadlineMillis(m.request()), m.afterOutcomes());
+        waitingBytes += WaitingBytes.of(m.request().payload());
         if (tryComplete(watcher)) return this;
         watchers.add(watcher);
         if (watcher.deadlineMillis() < wakesAtMillis) wakeAt(watcher.deadlineMillis());
@@ -166,6 +176,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
             outcome = Optional.of(watcher.pendingWatch().onTimeout());
         }
         if (outcome.isEmpty()) return false;
+        waitingBytes -= WaitingBytes.of(watcher.request().payload());
         respond(watcher, outcome.get());
         if (outcome.get() instanceof Outcome.Done<Payload> done) sent(done.result(), watcher);
         return true;
@@ -262,6 +273,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     private Behavior<WatchersMessage> rejectAll(String reason) {
         watchers.forEach(w -> reject(w.request(), notServing(reason)));
         watchers = new ArrayList<>();
+        waitingBytes = 0;
         return this;
     }
 }

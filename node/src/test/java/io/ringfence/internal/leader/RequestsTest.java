@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.LeaderMessage.QueryAnswered;
 import io.ringfence.internal.message.RouterMessage;
@@ -27,7 +28,8 @@ class RequestsTest {
             new Outcome.Done<>(Payload.EMPTY, EntryId.of(5, 2));
 
     private final MeterFactory meterFactory = new MeterFactory();
-    private final ResponseBatches answers = new ResponseBatches();
+    // The router is local, so no node is ever probed.
+    private final ResponseBatches answers = new ResponseBatches(new Backlogs(null));
     private final Requests requests =
             new Requests(
                     0,

@@ -49,6 +49,16 @@ class ChangeHistoryTest {
                 .toList();
     }
 
+    @Test
+    void aLowerLimitFreesChangesWithoutAWrite() {
+        AtomicInteger limit = new AtomicInteger(1_000);
+        ChangeHistory<Long> kept = new ChangeHistory<>(new Counter().codec(), 3, limit::get);
+        for (int i = 1; i <= 3; i++) kept.add(EntryId.of(1, i), () -> Optional.of(1L), e -> {});
+        limit.set(500);
+        kept.trim();
+        assertThat(kept.read(Index.of(1)).first()).isEqualTo(Index.of(3));
+    }
+
     private PendingWatch news(long from) {
         return machine.startWatch(
                 new WatchFormat.ChangesWatch(Payload.utf8("get"), Index.of(from)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.api.Change;
 import io.ringfence.api.Codec;
 import io.ringfence.protocol.EntryId;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,7 +42,7 @@ class ChangeRingTest {
 
     private Change<String> add(long index, String what) {
         EntryId at = EntryId.of(1 + index / 100, index);
-        ring.add(at, what, codec.encodeReply(what));
+        ring.add(at, codec.encodeReply(what));
         return new Change<>(at, what);
     }
 
@@ -62,12 +63,19 @@ class ChangeRingTest {
     }
 
     @Test
-    void aSmallChangeIsDecodedOnceAndALargeOneIsKeptAsItIs() {
-        String large = "x".repeat(ChangeRing.ENCODED_BYTES_MAX + 1);
+    void watchesShareADecodedChangeThatTheRingDoesNotHold() {
         add(1, "small");
-        add(2, large);
-        assertThat(ring.get(0).change()).isSameAs(ring.get(0).change());
-        assertThat(ring.get(1).change().what()).isSameAs(large);
+        add(2, "x".repeat(ChangeRing.ENCODED_BYTES_MAX + 1));
+        for (int position = 0; position < 2; position++) {
+            String decoded = ring.get(position).change().what();
+            assertThat(ring.get(position).change().what()).isSameAs(decoded);
+        }
+        var small = new WeakReference<>(ring.get(0).change().what());
+        var large = new WeakReference<>(ring.get(1).change().what());
+        System.gc();
+        assertThat(small.get()).isNull();
+        assertThat(large.get()).isNull();
+        assertThat(ring.get(0).change().what()).isEqualTo("small");
     }
 
     @Test

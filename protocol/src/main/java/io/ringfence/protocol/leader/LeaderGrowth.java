@@ -13,6 +13,7 @@ import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local.Propose;
 import io.ringfence.protocol.replica.SafetyRules;
+import io.ringfence.protocol.session.DecidingState;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -42,6 +43,11 @@ final class LeaderGrowth {
 
     Optional<String> refusal(LeaderStep step, Payload command, SpeculativeState.Decided decided) {
         Replication r = step.replication();
+        if (r.ahead().orElseThrow() instanceof DecidingState<?> before
+                && decided.after() instanceof DecidingState<?> after) {
+            Optional<String> timers = before.timerRefusal(after.effects());
+            if (timers.isPresent()) return timers;
+        }
         return refusal(
                 step, () -> r.ahead().orElseThrow().growth(command, decided, r.log().format()));
     }

@@ -5,7 +5,6 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EntryEffects;
-import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
@@ -75,9 +74,9 @@ public record DecidingState<S>(
         /** For logs and metrics: a timer has fired, or was postponed for that reason. */
         default void fired(ScheduledTimer timer, long stampMillis, Optional<String> failure) {}
 
-        /** An outbox of this size or more takes no further events. */
-        default long outboxBytesMax() {
-            return Long.MAX_VALUE;
+        /** The current limits, which may differ between leaders. */
+        default EffectsLimits limits() {
+            return EffectsLimits.NONE;
         }
 
         /** For the keys of the events that this leader publishes: random, and never 0. */
@@ -213,22 +212,25 @@ public record DecidingState<S>(
      * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain
      */
     private Decision<S> checked(Decision<S> decision, String exempt) {
-        for (String name : decision.effects().outboxes()) {
-            OutboxQueue outbox = effects.outbox(name);
-            if (name.equals(exempt) || outbox.sizeBytes() < machine.outboxBytesMax()) continue;
-            return Decision.refused(
-                    "the outbox "
-                            + name
-                            + " is full: "
-                            + outbox.size()
-                            + " undelivered events take "
-                            + outbox.sizeBytes()
-                            + " bytes, and the limit is "
-                            + machine.outboxBytesMax()
-                            + " bytes (ringfence.outbox.size)",
-                    state);
-        }
-        return decision;
+        List<String> outboxes = decision.effects().outboxes();
+        if (outboxes.isEmpty()) return decision;
+        return machine.limits()
+                .outboxRefusal(effects, outboxes, exempt)
+                .map(why -> Decision.refused(why, state))
+                .orElse(decision);
+    }
+
+    /** Why there is no room for those timers in place of the current ones. */
+    public Optional<String> timerRefusal(PendingEffects after) {
+        if (after.timers().size() <= effects.timers().size()) return Optional.empty();
+        return machine.limits().timerRefusal(effects);
+    }
+
+    /** A timer that schedules just one timer takes no further room. */
+    private Optional<String> timerRefusal(ScheduledTimer due, EntryEffects made) {
+        if (made.scheduled().size() <= 1) return Optional.empty();
+        EntryEffects firing = made.firing(due.key(), due.atMillis());
+        return timerRefusal(effects.after(EntryId.ZERO, 0, List.of(), firing));
     }
 
     /**
@@ -248,6 +250,7 @@ public record DecidingState<S>(
                 () -> growth(made.after(), made.effects().firing(timer.key(), stampMillis));
         Decision<S> decision =
                 made.refusal()
+                        .or(() -> timerRefusal(timer, made.effects()))
                         .or(() -> refusal.apply(growth))
                         .map(why -> Decision.refused(why, state))
                         .orElse(made);

@@ -33,7 +33,7 @@ public record Session(
         return new Session(id, limits, steadyMillis, 1, List.of());
     }
 
-    boolean isExpired(long steadyMillis) {
+    public boolean isExpired(long steadyMillis) {
         return leftMillis(steadyMillis) <= 0;
     }
 
@@ -52,7 +52,7 @@ public record Session(
     }
 
     /** The earlier outcome of the command with that number. */
-    Optional<Remembered> resultOf(long sequence) {
+    public Optional<Remembered> resultOf(long sequence) {
         if (sequence < acknowledgedBelow) {
             return Optional.of(
                     new Remembered.Lost(
@@ -92,8 +92,16 @@ public record Session(
 
     /** An upper bound on the memory that the stored results take. */
     public long bytes() {
+        return bytesBelow(Long.MAX_VALUE);
+    }
+
+    /** What a command frees that acknowledges the results below that number. */
+    public long bytesBelow(long sequence) {
         long sum = 0;
-        for (Answer answer : answers) sum += answer.what().sizeBytes();
+        for (Answer answer : answers) {
+            if (answer.sequence() >= sequence) break;
+            sum += answer.what().sizeBytes();
+        }
         return sum;
     }
 

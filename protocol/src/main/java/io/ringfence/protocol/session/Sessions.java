@@ -26,8 +26,15 @@ public final class Sessions {
     /** In the order of their ids. */
     private final List<Session> all;
 
+    private final long bytes;
+
     private Sessions(List<Session> all) {
+        this(all, all.stream().mapToLong(Session::bytes).sum());
+    }
+
+    private Sessions(List<Session> all, long bytes) {
         this.all = Collections.unmodifiableList(all);
+        this.bytes = bytes;
     }
 
     /**
@@ -51,6 +58,16 @@ public final class Sessions {
 
     public boolean isEmpty() {
         return all.isEmpty();
+    }
+
+    /** The sum of {@link Session#bytes}. */
+    public long bytes() {
+        return bytes;
+    }
+
+    public Optional<Session> get(EntryId id) {
+        int at = indexOf(id);
+        return at < 0 ? Optional.empty() : Optional.of(all.get(at));
     }
 
     /** What the sessions decide about an entry; {@code after} is their next state. */
@@ -132,7 +149,7 @@ public final class Sessions {
             return new Verdict.Refuse(at < 0 ? this : without(at), expired);
         }
         Session session = all.get(at).renewed(command, steadyMillis);
-        Sessions after = with(at, session);
+        Sessions after = with(at, session, -all.get(at).bytesBelow(command.acknowledgedBelow()));
         Optional<Remembered> known = session.resultOf(command.sequence());
         if (known.isPresent()) return new Verdict.Repeat(after, known.get());
         Optional<String> full = session.whyFull();
@@ -163,19 +180,20 @@ public final class Sessions {
                 session.resultOf(command.sequence()).isEmpty(),
                 "a command of a session is executed once",
                 command);
-        return with(at, session.with(command.sequence(), what));
+        Session more = session.with(command.sequence(), what);
+        return with(at, more, more.resultOf(command.sequence()).orElseThrow().sizeBytes());
     }
 
-    private Sessions with(int at, Session session) {
+    private Sessions with(int at, Session session, long moreBytes) {
         List<Session> changed = new ArrayList<>(all);
         changed.set(at, session);
-        return new Sessions(changed);
+        return new Sessions(changed, bytes + moreBytes);
     }
 
     private Sessions without(int at) {
         List<Session> fewer = new ArrayList<>(all);
-        fewer.remove(at);
-        return new Sessions(fewer);
+        Session removed = fewer.remove(at);
+        return new Sessions(fewer, bytes - removed.bytes());
     }
 
     /** Negative when there is none. */

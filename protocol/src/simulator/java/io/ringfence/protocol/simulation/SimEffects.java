@@ -15,6 +15,7 @@ import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Decision;
+import io.ringfence.protocol.session.EffectsLimits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -67,8 +68,8 @@ final class SimEffects {
         }
 
         @Override
-        public long outboxBytesMax() {
-            return 1_500;
+        public EffectsLimits limits() {
+            return EffectsLimits.ofOutbox(1_500);
         }
 
         private static EntryEffects effects(EntryId id, long stampMillis, boolean mayPublish) {

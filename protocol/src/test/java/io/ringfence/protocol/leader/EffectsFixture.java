@@ -24,6 +24,7 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Decision;
+import io.ringfence.protocol.session.EffectsLimits;
 import io.ringfence.protocol.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,8 @@ final class EffectsFixture {
     final LeaderFixture leader;
     private long requests;
 
-    private record Rules(boolean usesEffects) implements DecidingState.Decider<String> {
+    private record Rules(boolean usesEffects, EffectsLimits limits)
+            implements DecidingState.Decider<String> {
         @Override
         public Decision<String> decide(String state, Entry command, int version, int format) {
             String text = ((Content.Command) command.content()).payload().utf8();
@@ -57,8 +59,24 @@ final class EffectsFixture {
             return decision("timer " + key, command, stampMillis);
         }
 
+        /** Schedules two timers for an hour later. */
+        private static Decision<String> split(String event, long nowMillis) {
+            long at = nowMillis + 3_600_000;
+            List<ScheduledTimer> two =
+                    List.of(new ScheduledTimer("left", at), new ScheduledTimer("right", at));
+            EntryEffects effects = EntryEffects.of(List.of(), two, List.of());
+            return new Decision<>(
+                    List.of(Payload.utf8(event)),
+                    Payload.EMPTY,
+                    Optional.empty(),
+                    "",
+                    List.of(),
+                    effects);
+        }
+
         private static Decision<String> decision(String event, String command, long nowMillis) {
             String[] words = command.split(" ", -1);
+            if (words[0].equals("split")) return split(event, nowMillis);
             if (words[0].equals("fail")) return Decision.refused("it fails", "");
             EntryEffects effects =
                     EntryEffects.of(
@@ -90,23 +108,30 @@ final class EffectsFixture {
             for (Growth each : Growth.values()) if (after.contains(each.name())) return each;
             return Growth.NONE;
         }
-
-        @Override
-        public long outboxBytesMax() {
-            return OUTBOX_BYTES;
-        }
     }
 
     /** The flag {@code declared} says whether the application declares timers or outboxes. */
     static DecidingState<String> state(boolean declared) {
-        return new DecidingState<>(new Rules(declared), "", Sessions.NONE, 1);
+        return state(declared, EffectsLimits.ofOutbox(OUTBOX_BYTES));
+    }
+
+    private static DecidingState<String> state(boolean declared, EffectsLimits limits) {
+        return new DecidingState<>(new Rules(declared, limits), "", Sessions.NONE, 1);
     }
 
     EffectsFixture() {
         this(KNOWS, false);
     }
 
+    EffectsFixture(EffectsLimits limits) {
+        this(KNOWS, state(false, limits));
+    }
+
     EffectsFixture(Program r3, boolean declared) {
+        this(r3, state(declared));
+    }
+
+    private EffectsFixture(Program r3, DecidingState<String> state) {
         leader =
                 LeaderFixture.fencingWithEvents("1/1")
                         .opened(asVoter(R1), "1/1", KNOWS)
@@ -115,7 +140,7 @@ final class EffectsFixture {
         // The replicated clock is not behind the wall clock, so it does not jump.
         leader.wallJumps(-1_000_000);
         commit();
-        leader.on(new MachineMessage.StateTaken(id("5/4"), state(declared))).after(1);
+        leader.on(new MachineMessage.StateTaken(id("5/4"), state)).after(1);
         commit();
     }
 

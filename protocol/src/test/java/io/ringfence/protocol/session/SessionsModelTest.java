@@ -44,6 +44,7 @@ class SessionsModelTest {
             if (opened.isEmpty() || random.nextInt(8) == 0) open(id);
             else command(id);
             assertThat(restored).isEqualTo(sessions);
+            assertThat(restored.bytes()).isEqualTo(sessions.bytes());
         }
 
         private void open(EntryId id) {

@@ -10,9 +10,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import com.typesafe.config.Config;
 import io.ringfence.api.Consistency;
-import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.ClientWire;
-import io.ringfence.protocol.Rejection;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
@@ -62,6 +60,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private final String group;
     private final HostingNodes nodes;
     private final DeathWatch gateways;
+    private final Backlogs backlogs;
     private final int requestsMax;
     private final Duration tick;
     private final PendingRequests<ActorRef<ClientWire.ToNode>> pendingRequests;
@@ -96,6 +95,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         this.group = group;
         this.nodes = new HostingNodes(context.getSystem(), group);
         this.gateways = DeathWatch.of(context, GatewayTerminated::new);
+        this.backlogs = Backlogs.of(context.getSystem());
         this.requestsMax = settings.getInt("requests");
         this.tick = settings.getDuration("tick");
         String idle = "no node that hosts the group " + group + " is known yet";
@@ -121,9 +121,14 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private Behavior<Command> onSend(Send m) {
-        if (pendingRequests.size() >= requestsMax) {
-            Rejection overloaded = new Rejection.Overloaded(tick.toMillis());
-            m.request().outcome().accept(new Outcome.Rejected<>(overloaded));
+        int count = pendingRequests.size();
+        long bytes = pendingRequests.bytes();
+        if (count >= requestsMax
+                || !WaitingBytes.fits(
+                        m.request().payload(), count, bytes, WaitingBytes.SERVICE_BYTES_MAX)) {
+            m.request()
+                    .outcome()
+                    .accept(WaitingBytes.overloaded("requests", count, bytes, tick.toMillis()));
             return this;
         }
         pendingRequests.add(m.request(), nowMillis());
@@ -136,11 +141,16 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private Behavior<Command> dispatch() {
         dispatchScheduled = false;
         if (gateway.isEmpty()) return this;
+        if (backlogs.isFull(gateway.get())) {
+            pendingRequests.holdBack();
+            return this;
+        }
         for (var batch :
                 RequestBatches.of(pendingRequests.assignAllTo(gateway.get()), acceptsBatches)) {
             List<ClientWire.Request> requests = batch.stream().map(this::request).toList();
             boolean one = requests.size() == 1;
             gateway.get().tell(one ? requests.get(0) : new ClientWire.Batch(requests, true));
+            backlogs.sent(gateway.get(), RequestBatches.bytes(batch));
         }
         return this;
     }

@@ -97,6 +97,8 @@ public final class PendingRequests<T> {
     private final Set<Object> ended = new HashSet<>();
 
     private final String unsentReason;
+    private Optional<String> heldBack = Optional.empty();
+    private long bytes;
     private long last;
     private long nowMillis;
 
@@ -113,8 +115,14 @@ public final class PendingRequests<T> {
         return fresh.size() + waiting.size() + inFlight.size() + paused.size();
     }
 
+    /** The size of all requests, by {@link WaitingBytes}. */
+    public long bytes() {
+        return bytes;
+    }
+
     public void add(ClientRequest request, long nowMillis) {
         this.nowMillis = nowMillis;
+        bytes += WaitingBytes.of(request.payload());
         long id = ++last;
         long deadline = nowMillis + request.within().toMillis();
         fresh.add(
@@ -129,11 +137,17 @@ public final class PendingRequests<T> {
                         false));
     }
 
+    /** The receiver's backlog is full. That is why requests wait, until the next are assigned. */
+    public void holdBack() {
+        heldBack = Optional.of("the node that serves the group has not received earlier requests");
+    }
+
     /**
      * Assigns all waiting requests to the receiver, and returns them in arrival order. Returns none
      * if the receiver has terminated.
      */
     public List<PendingRequest<T>> assignAllTo(T target) {
+        heldBack = Optional.empty();
         if (hasEnded(target) || (fresh.isEmpty() && waiting.isEmpty())) return List.of();
         List<PendingRequest<T>> all = fresh;
         fresh = new ArrayList<>();
@@ -264,7 +278,7 @@ public final class PendingRequests<T> {
             long id = late.id();
             PendingRequest<T> unsent = waiting.remove(id);
             if (unsent == null) unsent = paused.remove(id);
-            if (unsent != null) complete(unsent, giveUp(unsent, unsent.reason()));
+            if (unsent != null) complete(unsent, giveUp(unsent, heldBack.orElse(unsent.reason())));
             else expireInFlight(inFlight.remove(id));
         }
         resend();
@@ -338,6 +352,7 @@ public final class PendingRequests<T> {
     }
 
     private void complete(PendingRequest<T> pending, Outcome<Payload> outcome) {
+        bytes -= WaitingBytes.of(pending.request().payload());
         pending.request().outcome().accept(finalOutcome(pending, outcome));
     }
 

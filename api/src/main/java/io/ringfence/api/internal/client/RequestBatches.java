@@ -41,6 +41,13 @@ public final class RequestBatches {
                 : waiting.stream().map(List::of).toList();
     }
 
+    /** The size of the batch's payloads in bytes. */
+    public static <T> long bytes(List<PendingRequest<T>> batch) {
+        long bytes = 0;
+        for (PendingRequest<T> each : batch) bytes += each.request().payload().size();
+        return bytes;
+    }
+
     /** A membership request goes alone, because older versions would drop its whole batch. */
     private static int size(ClientRequest request) {
         return request.isMembershipRequest() ? BYTES_MAX + 1 : request.payload().size();

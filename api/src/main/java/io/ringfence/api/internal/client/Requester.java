@@ -99,6 +99,15 @@ public final class Requester<C, R> {
         return send(toRequest.apply(payload)).thenApply(this::decoded);
     }
 
+    /** What the command counts while it waits. If it cannot be encoded, sending it reports that. */
+    long waitingBytes(C command) {
+        try {
+            return WaitingBytes.of(Payload.wrap(codec.encodeCommand(command)));
+        } catch (Throwable e) {
+            return WaitingBytes.of(Payload.EMPTY);
+        }
+    }
+
     public CompletionStage<Outcome<OpenedSession>> openSession(Duration within) {
         return requestRaw(ClientRequest.Kind.OPEN_SESSION, Payload.EMPTY, within)
                 .thenApply(o -> mapped(o, Requester::opened));

@@ -7,7 +7,10 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,12 +24,22 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
 
     private final Requester<C, R> requester;
     private final TreeSet<Long> outstanding = new TreeSet<>();
+
+    /** The commands that wait for the session to open, in order. */
+    private final Set<CompletableFuture<Outcome<OpenedSession>>> waiting = new LinkedHashSet<>();
+
+    private final long waitingBytesMax;
+    private long waitingBytes;
     private CompletableFuture<Outcome<OpenedSession>> opening;
     private Optional<Rejection> closedWith = Optional.empty();
     private long last;
 
-    public SessionRequester(Requester<C, R> requester) {
+    /**
+     * @param waitingBytesMax the limit for the commands that wait for the session to open
+     */
+    public SessionRequester(Requester<C, R> requester, long waitingBytesMax) {
         this.requester = requester;
+        this.waitingBytesMax = waitingBytesMax;
     }
 
     @Override
@@ -39,12 +52,45 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                                 "no session was opened within " + limit.toMillis() + " ms"));
         return requester
                 .callbacks()
-                .completeOnTimeout(opening().copy(), late, limit.toNanos())
+                .completeOnTimeout(awaitOpen(command), late, limit.toNanos())
                 .thenCompose(
                         open ->
                                 open instanceof Outcome.Done<OpenedSession> o
                                         ? send(o.result(), command, left(limit, startedNanos))
                                         : CompletableFuture.completedFuture(notSent(open)));
+    }
+
+    /** A copy of the opening would stay attached to it after its timeout, for up to a day. */
+    private CompletableFuture<Outcome<OpenedSession>> awaitOpen(C command) {
+        CompletableFuture<Outcome<OpenedSession>> started = opening();
+        if (started.isDone()) return started;
+        long bytes = requester.waitingBytes(command);
+        CompletableFuture<Outcome<OpenedSession>> open = new CompletableFuture<>();
+        synchronized (this) {
+            if (started.isDone()) return started;
+            if (waitingBytes >= waitingBytesMax) {
+                return CompletableFuture.completedFuture(
+                        WaitingBytes.overloaded(
+                                "commands", waiting.size(), waitingBytes, RETRY_MILLIS));
+            }
+            waiting.add(open);
+            waitingBytes += bytes;
+        }
+        open.thenRun(() -> forget(open, bytes));
+        return open;
+    }
+
+    private synchronized void forget(CompletableFuture<Outcome<OpenedSession>> open, long bytes) {
+        waiting.remove(open);
+        waitingBytes -= bytes;
+    }
+
+    private void release(Outcome<OpenedSession> outcome) {
+        List<CompletableFuture<Outcome<OpenedSession>>> all;
+        synchronized (this) {
+            all = List.copyOf(waiting);
+        }
+        all.forEach(open -> open.complete(outcome));
     }
 
     @Override
@@ -103,6 +149,7 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                             .openSession(OPEN_TIMEOUT)
                             .thenApply(this::opened)
                             .toCompletableFuture();
+            opening.thenAccept(this::release);
         }
         return opening;
     }

@@ -1,6 +1,9 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
+import io.ringfence.internal.config.MemoryBudget;
+import io.ringfence.internal.config.MemoryBudget.Buffer;
+import io.ringfence.internal.config.MemoryBudget.SizeSetting;
 import java.time.Duration;
 
 /**
@@ -30,7 +33,10 @@ public record ConnectionSettings(
                 Math.toIntExact(
                         http.getBytes(name(http, "max-uri-length", "parsing.max-uri-length"))),
                 http.getString(name(http, "server-header", "server-header")),
-                http.getBytes("client-memory"));
+                MemoryBudget.of(config, () -> 1)
+                        .bytes(
+                                Buffer.HTTP,
+                                SizeSetting.of(config, "ringfence.http.client-memory")));
     }
 
     private static String name(Config http, String key, String legacyKey) {

@@ -62,6 +62,11 @@ public final class Connections {
         return open.contains(connection);
     }
 
+    /** Idle connections can be closed, but busy ones cannot, so their number has a limit too. */
+    boolean hasTooManyBusy() {
+        return open.size() - idle.size() > 2L * max;
+    }
+
     /** The connection closes after the response that is about to be sent. */
     void markClosing(HttpConnection connection) {
         forget(connection);

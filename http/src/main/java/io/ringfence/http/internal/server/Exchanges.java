@@ -30,6 +30,10 @@ public final class Exchanges {
     /** Proxies repeat a PUT or a DELETE whose response was lost, but not a POST. */
     private static final String METHOD = "Ringfence-Method";
 
+    private static final Problem TOO_MANY_CONNECTIONS =
+            Problem.rejected(429, "this node has too many connections with a request in progress")
+                    .with("retryAfterMillis", 1_000L);
+
     private final Vertx vertx;
     private final Site site;
     private final Dispatcher dispatcher;
@@ -69,6 +73,10 @@ public final class Exchanges {
 
     public void on(HttpServerRequest httpRequest) {
         if (!connections.onRequest(httpRequest.connection())) return;
+        if (connections.hasTooManyBusy()) {
+            reject(httpRequest, TOO_MANY_CONNECTIONS);
+            return;
+        }
         String coding = httpRequest.getHeader(HttpHeaders.TRANSFER_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("chunked")) {
             // The end of the body is unknown, and so is the start of the next request.

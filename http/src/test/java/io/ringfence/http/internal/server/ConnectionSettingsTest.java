@@ -20,6 +20,7 @@ class ConnectionSettingsTest {
                   idle-timeout = infinite, linger-timeout = 2 s, max-connections = 7, backlog = 8
                   parsing.max-uri-length = 9k, server-header = mine
                 }
+                ringfence.http.client-memory = 1 MiB
                 """;
         assertThat(of(earlier))
                 .isEqualTo(
@@ -30,7 +31,15 @@ class ConnectionSettingsTest {
                                 8,
                                 9 * 1024,
                                 "mine",
-                                64 << 20));
+                                1 << 20));
+    }
+
+    @Test
+    void clientMemoryIsAShareOfTheBudgetUnlessItWasRaised() {
+        String budget = "ringfence.heap.budget = 100 MiB\n";
+        assertThat(of(budget).memoryBytesMax()).isEqualTo(12 << 20);
+        assertThat(of(budget + "ringfence.http.client-memory = 65 MiB").memoryBytesMax())
+                .isEqualTo(65 << 20);
     }
 
     @Test

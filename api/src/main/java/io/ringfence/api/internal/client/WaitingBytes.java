@@ -1,0 +1,37 @@
+package io.ringfence.api.internal.client;
+
+import io.ringfence.api.Outcome;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+
+/** How the requests that wait in an actor count towards a limit in bytes. */
+public final class WaitingBytes {
+    /** The limit for each group of a service, which has no budget: a twentieth of its heap. */
+    public static final long SERVICE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 20;
+
+    /** Roughly the heap that a request takes beside its payload. */
+    private static final int OVERHEAD_BYTES = 256;
+
+    private static final int SMALL_BYTES = 1_024;
+    private static final int SMALL_RESERVE = 512;
+
+    private WaitingBytes() {}
+
+    public static long of(Payload payload) {
+        return (long) OVERHEAD_BYTES + payload.size();
+    }
+
+    /**
+     * Whether the request may join that many. One of any size fits below the limit. A few small
+     * ones fit above it, so that large writes cannot shut out deletes, renewals and operators.
+     */
+    public static boolean fits(Payload payload, int count, long bytes, long bytesMax) {
+        return bytes < bytesMax || (payload.size() <= SMALL_BYTES && count < SMALL_RESERVE);
+    }
+
+    /** The outcome of a request for which there is no room. */
+    public static <R> Outcome<R> overloaded(String what, int count, long bytes, long retryMillis) {
+        String reason = "overloaded: " + count + " " + what + " with " + bytes + " bytes wait here";
+        return new Outcome.Rejected<>(new Rejection.Overloaded(retryMillis, reason, false));
+    }
+}

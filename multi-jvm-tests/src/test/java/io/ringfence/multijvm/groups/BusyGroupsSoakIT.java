@@ -1,0 +1,162 @@
+package io.ringfence.multijvm.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.ProcessSet;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.Signal;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.sample.BusyGroups;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Twelve groups on 512 MB with a paused follower, timers and a blocked outbox, under writes. {@code
+ * -Dgroups.seconds} sets how long the follower is paused.
+ */
+@Tag("soak")
+class BusyGroupsSoakIT {
+    private static final Path DIRECTORY =
+            Path.of("target", "multi-jvm", "busy-groups").toAbsolutePath();
+    private static final Duration PAUSED = Duration.ofSeconds(Long.getLong("groups.seconds", 600));
+    private static final int SAMPLES = 20;
+    private static final int GROUPS = 12;
+    private static final long PAUSE_MILLIS = 100;
+    private static final long MIB = 1 << 20;
+
+    private final List<Node> places =
+            Stream.of("r1", "r2", "r3").map(replica -> new Node(replica, DIRECTORY)).toList();
+    private final List<ManyGroupsNode> nodes =
+            places.stream().map(place -> new ManyGroupsNode(place, places)).toList();
+
+    /** One group as a node reports it. */
+    private record Seen(long written, long fired, boolean outboxFull, boolean timersFull) {}
+
+    private record Sample(long heapBytes, long diskBytes, List<Seen> groups) {}
+
+    @BeforeEach
+    @AfterEach
+    void end() {
+        ProcessSet.below(DIRECTORY).end();
+        places.forEach(place -> TestCluster.delete(place.dataDirectory()));
+    }
+
+    @Test
+    void heapAndDiskLevelOff() {
+        TestCluster.delete(DIRECTORY);
+        nodes.forEach(n -> n.start(BusyGroups.class, GROUPS, PAUSE_MILLIS, List.of("-Xmx512m")));
+        ManyGroupsNode paused = nodes.get(2);
+        await(
+                "all groups take writes",
+                () -> groups(paused).stream().allMatch(g -> g.written() > 0));
+
+        paused.place().process().send(Signal.STOP);
+        List<List<Sample>> curves = List.of(new ArrayList<>(), new ArrayList<>());
+        long begunNanos = System.nanoTime();
+        Report.line("second | node | live heap MiB | data directory MiB | writes applied");
+        for (int i = 1; i <= SAMPLES; i++) {
+            Duration due = PAUSED.multipliedBy(i).dividedBy(SAMPLES);
+            Duration left = due.minusNanos(System.nanoTime() - begunNanos);
+            assertThat(Await.holds(left, this::oneHasExited)).as(this::describe).isFalse();
+            for (int n = 0; n < curves.size(); n++) curves.get(n).add(sample(nodes.get(n), due));
+        }
+
+        paused.place().process().send(Signal.CONT);
+        List<Seen> ahead = groups(nodes.get(0));
+        await("the follower catches up", () -> hasWritten(groups(paused), ahead, 0));
+        nodes.forEach(node -> sample(node, Duration.ofNanos(System.nanoTime() - begunNanos)));
+        assertThat(oneHasExited()).as(this::describe).isFalse();
+        curves.forEach(BusyGroupsSoakIT::assertLevelsOff);
+    }
+
+    private static void assertLevelsOff(List<Sample> curve) {
+        List<Sample> middle = curve.subList(SAMPLES / 3, 2 * SAMPLES / 3);
+        List<Sample> end = curve.subList(2 * SAMPLES / 3, SAMPLES);
+        List<Seen> before = end.get(0).groups();
+        List<Seen> last = curve.get(SAMPLES - 1).groups();
+        assertThat(hasWritten(last, before, 1)).as("every group still takes writes").isTrue();
+        assertThat(last).allMatch(g -> g.fired() > 0 && g.outboxFull() && g.timersFull());
+        assertThat(most(end, Sample::heapBytes))
+                .as("live heap")
+                .isLessThan(256 * MIB)
+                .isLessThan(most(middle, Sample::heapBytes) * 115 / 100);
+        assertThat(most(end, Sample::diskBytes))
+                .as("data directory")
+                .isLessThan(most(middle, Sample::diskBytes) * 115 / 100);
+    }
+
+    private static long most(List<Sample> samples, ToLongFunction<Sample> figure) {
+        return samples.stream().mapToLong(figure).max().orElseThrow();
+    }
+
+    private static boolean hasWritten(List<Seen> now, List<Seen> before, long more) {
+        return IntStream.range(0, GROUPS)
+                .allMatch(g -> now.get(g).written() >= before.get(g).written() + more);
+    }
+
+    private Sample sample(ManyGroupsNode node, Duration at) {
+        long heapBytes = Long.parseLong(words(node, "heap").get(0));
+        long diskBytes = bytes(node.place().dataDirectory().toFile());
+        Sample sample = new Sample(heapBytes, diskBytes, groups(node));
+        Report.line(
+                "%4d | %s | %4d | %5d | %7d",
+                at.toSeconds(),
+                node.place().replica(),
+                heapBytes / MIB,
+                diskBytes / MIB,
+                sample.groups().stream().mapToLong(Seen::written).sum());
+        return sample;
+    }
+
+    /** A file that is deleted meanwhile counts as empty. */
+    private static long bytes(File file) {
+        File[] children = file.listFiles();
+        if (children == null) return file.length();
+        return Stream.of(children).mapToLong(BusyGroupsSoakIT::bytes).sum();
+    }
+
+    private List<Seen> groups(ManyGroupsNode node) {
+        return words(node, "groups").stream()
+                .map(word -> word.split(":", -1))
+                .map(
+                        parts ->
+                                new Seen(
+                                        Long.parseLong(parts[0]),
+                                        Long.parseLong(parts[1]),
+                                        Boolean.parseBoolean(parts[2]),
+                                        Boolean.parseBoolean(parts[3])))
+                .toList();
+    }
+
+    private List<String> words(ManyGroupsNode node, String topic) {
+        return node.ask(topic).orElseThrow(() -> new AssertionError("no answer\n" + describe()));
+    }
+
+    private boolean oneHasExited() {
+        return places.stream().anyMatch(place -> !place.process().isAlive());
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        Await.until(what, TestCluster.FORMING, condition, this::describe);
+    }
+
+    private String describe() {
+        return places.stream()
+                .map(place -> place.process().lastLines(15))
+                .collect(Collectors.joining("\n"));
+    }
+}

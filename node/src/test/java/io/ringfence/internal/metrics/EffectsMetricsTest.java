@@ -1,0 +1,33 @@
+package io.ringfence.internal.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.session.EffectsLimits;
+import org.junit.jupiter.api.Test;
+
+class EffectsMetricsTest {
+    @Test
+    void theMetersOfUnusedOutboxesMakeRoomForNewOnes() {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        MeterFactory meters = new MeterFactory();
+        meters.addRegistry(registry);
+        GroupEffects effects =
+                new GroupEffects(meters, Tags.empty(), () -> 0, () -> EffectsLimits.NONE);
+        effects.addHandler("handled");
+        OutboxEvent event = new OutboxEvent(new EventId(EntryId.of(1, 1), 0), 0, Payload.EMPTY, 1);
+        for (int i = 0; i <= EffectsLimits.OUTBOXES_MAX; i++) {
+            effects.applied(PendingEffects.NONE.with("o" + i, event));
+        }
+        assertThat(registry.getMeters())
+                .map(meter -> meter.getId().getTag("outbox"))
+                .containsOnly(null, "handled", "o" + EffectsLimits.OUTBOXES_MAX);
+    }
+}

@@ -1,0 +1,82 @@
+package io.ringfence.protocol.session;
+
+import io.ringfence.protocol.effects.OutboxQueue;
+import io.ringfence.protocol.effects.PendingEffects;
+import java.util.Optional;
+
+/**
+ * What one leader allows the timers and outboxes of its group to hold (ADR 0063). The limits apply
+ * only to decisions that add something, so a state that exceeds them can shrink.
+ *
+ * @param outboxBytes an outbox of this size or more takes no further events
+ * @param outboxesBytes the same for all outboxes together
+ * @param timerBytes no timer is added to timers of this size or more
+ */
+public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerBytes) {
+    public static final EffectsLimits NONE = ofOutbox(Long.MAX_VALUE);
+
+    /** How many outboxes may contain events at a time. Each has metrics and a status. */
+    public static final int OUTBOXES_MAX = 256;
+
+    /** Limits only the size of each outbox. */
+    public static EffectsLimits ofOutbox(long bytes) {
+        return new EffectsLimits(bytes, Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    /**
+     * Why a decision may not publish to those outboxes.
+     *
+     * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain
+     */
+    Optional<String> outboxRefusal(PendingEffects pending, Iterable<String> names, String exempt) {
+        int count = pending.outboxes().size();
+        for (String name : names) {
+            if (name.equals(exempt)) continue;
+            OutboxQueue outbox = pending.outbox(name);
+            if (outbox.sizeBytes() >= outboxBytes) return Optional.of(full(name, outbox));
+            if (outbox.size() == 0 && ++count > OUTBOXES_MAX) {
+                return Optional.of(
+                        "the outbox "
+                                + name
+                                + " cannot be used: at most "
+                                + OUTBOXES_MAX
+                                + " outboxes may contain events at a time");
+            }
+            // A handler's command frees its own event, and may be what drains the outboxes.
+            if (exempt.isEmpty() && pending.outboxBytes() >= outboxesBytes) {
+                return Optional.of(
+                        "the outboxes are full: their undelivered events take "
+                                + pending.outboxBytes()
+                                + " bytes, and the limit is "
+                                + outboxesBytes
+                                + " bytes (ringfence.heap.budget)");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private String full(String name, OutboxQueue outbox) {
+        return "the outbox "
+                + name
+                + " is full: "
+                + outbox.size()
+                + " undelivered events take "
+                + outbox.sizeBytes()
+                + " bytes, and the limit is "
+                + outboxBytes
+                + " bytes (ringfence.outbox.size, ringfence.heap.budget)";
+    }
+
+    /** Why a decision may not add to those timers. */
+    Optional<String> timerRefusal(PendingEffects pending) {
+        if (pending.timerBytes() < timerBytes) return Optional.empty();
+        return Optional.of(
+                "the timers are full: "
+                        + pending.timers().size()
+                        + " timers take "
+                        + pending.timerBytes()
+                        + " bytes, and the limit is "
+                        + timerBytes
+                        + " bytes. Cancel timers, or raise ringfence.heap.budget");
+    }
+}
