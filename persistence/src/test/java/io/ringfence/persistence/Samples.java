@@ -27,6 +27,7 @@ import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SpeculativeState;
@@ -34,6 +35,7 @@ import io.ringfence.protocol.message.ClockReading;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
@@ -301,6 +303,23 @@ public final class Samples {
                 "Appended-heap",
                 ((Response.Appended) all.get("Appended"))
                         .with(new HeapReading(HeapLevel.FULL, 370 << 20, 512 << 20, 358 << 20)));
+        LogRoom room = new LogRoom(3 << 20, new LogLimit(40 << 20, true));
+        all.put(
+                "Appended-room",
+                new Response.Appended(
+                        VOTER,
+                        TERM,
+                        L1,
+                        STREAM,
+                        Index.of(45),
+                        ROUND,
+                        new Report(
+                                List.of(),
+                                Optional.empty(),
+                                false,
+                                Optional.empty(),
+                                false,
+                                room)));
         all.put(
                 "Appended-restoring",
                 new Response.Appended(

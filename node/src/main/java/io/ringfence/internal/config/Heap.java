@@ -61,6 +61,8 @@ public final class Heap {
     private final NotificationListener notified = (notification, none) -> onNotified(notification);
     private final List<Consumer<Collected>> listeners = new CopyOnWriteArrayList<>();
     private volatile long usedBytes;
+    private volatile Collected last = new Collected(0, false);
+    private volatile Collected lastComplete = last;
 
     /**
      * Each collector's count after the last request. Notifications arrive late on a busy machine.
@@ -107,9 +109,8 @@ public final class Heap {
         String name = info.getGcName();
         if (info.getGcInfo().getId() <= outdated.getOrDefault(name, 0L)) return;
         long bytes = left(info.getGcInfo());
-        usedBytes = bytes;
         boolean partial = YOUNG.matcher(name).matches() || CONCURRENT.matcher(name).matches();
-        Collected collected = new Collected(bytes, !partial);
+        Collected collected = noted(new Collected(bytes, !partial));
         for (Consumer<Collected> listener : listeners) listener.accept(collected);
     }
 
@@ -128,8 +129,14 @@ public final class Heap {
                                 Collectors.toMap(
                                         GarbageCollectorMXBean::getName,
                                         GarbageCollectorMXBean::getCollectionCount));
-        usedBytes = bytes;
-        return new Collected(bytes, true);
+        return noted(new Collected(bytes, true));
+    }
+
+    private Collected noted(Collected collected) {
+        usedBytes = collected.leftBytes();
+        last = collected;
+        if (collected.complete()) lastComplete = collected;
+        return collected;
     }
 
     /** Other threads may allocate before this one runs again, so the collector's figure counts. */
@@ -188,6 +195,16 @@ public final class Heap {
     private static long usedNowBytes() {
         Runtime runtime = Runtime.getRuntime();
         return runtime.totalMemory() - runtime.freeMemory();
+    }
+
+    /** The last collection; one that left nothing, before the first. */
+    Collected last() {
+        return last;
+    }
+
+    /** Like {@link #last}, of the collections that looked at the whole heap. */
+    Collected lastComplete() {
+        return lastComplete;
     }
 
     public long maxBytes() {

@@ -98,6 +98,11 @@ public final class MemoryBudget {
         return totalBytes;
     }
 
+    /** How many groups divide the budget. */
+    int groups() {
+        return groups.getAsInt();
+    }
+
     /** The share of one group's buffer. */
     public long bytes(Buffer buffer) {
         long shareBytes = totalBytes * buffer.percent / 100;

@@ -3,8 +3,8 @@ package io.ringfence.internal.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.SnapshotSkipping;
-import java.util.function.LongSupplier;
 
 /** Which snapshots the replicas of this node skip, by its settings and its heap (ADR 0053). */
 public final class SkippedSnapshots {
@@ -14,23 +14,17 @@ public final class SkippedSnapshots {
     /** The entries between two snapshots take at most the heap size divided by this. */
     private static final int HEAP_DIVISOR = 4;
 
-    /** When the heap is low, only snapshots that are due by entry count are skipped. */
-    private static final SnapshotSkipping LOW_HEAP = new SnapshotSkipping(0, BUSY_MILLIS);
-
     private final SnapshotSkipping atMost;
-    private final LongSupplier freeBytes;
 
-    SkippedSnapshots(Config config, long heapBytes, LongSupplier freeBytes) {
+    SkippedSnapshots(Config config, long heapBytes) {
         this.atMost =
                 isOn(config)
                         ? new SnapshotSkipping(heapBytes / HEAP_DIVISOR, BUSY_MILLIS)
                         : SnapshotSkipping.NONE;
-        this.freeBytes = freeBytes;
     }
 
     public static SkippedSnapshots of(Config config) {
-        Heap heap = Heap.ofThisJvm();
-        return new SkippedSnapshots(config, heap.maxBytes(), heap::freeBytes);
+        return new SkippedSnapshots(config, Heap.ofThisJvm().maxBytes());
     }
 
     /** Throws {@link ConfigException} if the setting is invalid. */
@@ -52,8 +46,10 @@ public final class SkippedSnapshots {
         return atMost;
     }
 
-    /** The skipping policy for the heap that was free after the last garbage collection. */
-    public SnapshotSkipping now() {
-        return freeBytes.getAsLong() < atMost.spacingBytesMax() ? LOW_HEAP : atMost;
+    /** The skipping policy for a log with that limit. A node that gives memory back skips none. */
+    public SnapshotSkipping within(long limitBytes, boolean givingBack) {
+        if (givingBack || atMost.equals(SnapshotSkipping.NONE)) return SnapshotSkipping.NONE;
+        long spacingBytes = new LogLimit(limitBytes, false).spacingBytes();
+        return new SnapshotSkipping(Math.min(atMost.spacingBytesMax(), spacingBytes), BUSY_MILLIS);
     }
 }

@@ -118,6 +118,11 @@ public final class PublishedState {
         return leader.filter(own -> own.isAheadOf(other)).isPresent();
     }
 
+    /** The size of the log of the leader on this node; 0 without one. */
+    public long leaderLogBytes() {
+        return leader.flatMap(LeaderState::replication).map(r -> r.log().sizeBytes()).orElse(0L);
+    }
+
     void leader(Optional<LeaderState> now) {
         leader = now;
     }

@@ -59,8 +59,6 @@ final class Applier<S, C, R> {
     /** The digests at entries that were applied early, kept until the rules reach those entries. */
     private final NavigableMap<Index, Digest> earlyDigests = new TreeMap<>();
 
-    private final HaltedLogs haltedLogs = new HaltedLogs();
-
     private final PriorityQueue<ReplicaMessage.RunQuery> queries =
             new PriorityQueue<>(Comparator.comparing(ReplicaMessage.RunQuery::at));
     private final LeaderReservations<S, C, R> reservations;
@@ -95,17 +93,11 @@ final class Applier<S, C, R> {
     void reset() {
         generation = GENERATIONS.incrementAndGet();
         halted = Optional.empty();
-        haltedLogs.release();
         taker.cancel();
         earlyDigests.clear();
         waiting = Optional.empty();
         machine = machine.reset();
         queries.addAll(reservations.release());
-    }
-
-    /** The replica's actor has stopped. */
-    void stop() {
-        haltedLogs.release();
     }
 
     /**
@@ -198,6 +190,11 @@ final class Applier<S, C, R> {
                                         generation, at, machine.chain(), machine.content())));
     }
 
+    /** Whether the state machine runs, and no snapshot is waiting or in progress. */
+    boolean isReadyForSnapshot() {
+        return waiting.isEmpty() && halted.isEmpty() && taker.isIdle();
+    }
+
     SnapshotTaker taker() {
         return taker;
     }
@@ -247,7 +244,6 @@ final class Applier<S, C, R> {
      */
     void applyEarly(Committed early, long digestEvery) {
         inOrder(() -> applyKeepingDigests(early, digestEvery));
-        holdIfHalted(early.log());
     }
 
     private void applyKeepingDigests(Committed early, long every) {
@@ -267,14 +263,6 @@ final class Applier<S, C, R> {
                     earlyDigests.headMap(commit).clear();
                     applyNow(log, commit);
                 });
-        holdIfHalted(log);
-    }
-
-    private void holdIfHalted(Log log) {
-        if (halted.isEmpty() || haltedLogs.fit(log.sizeBytes())) return;
-        haltedLogs.release();
-        throw new IllegalStateException(
-                "the logs of halted replicas exceed a quarter of the heap; " + halted.get());
     }
 
     private void applyNow(Log log, Index commit) {

@@ -10,11 +10,12 @@ import java.util.function.Consumer;
  * Estimates whether a state that is being decoded fits into the heap. The estimates are generous,
  * because an {@link OutOfMemoryError} may hit any thread, and stops the node.
  *
+ * @param fullBytes the live heap above which the node is full; 0 if it has no such mark
  * @param usedBytes in use after the last garbage collection
  * @param copy whether the state is in the heap already, which limits the size of the decoded one
  */
-record HeapBudget(long maxBytes, long usedBytes, boolean copy) {
-    /** Below the share at which a leader rejects writes. */
+record HeapBudget(long maxBytes, long fullBytes, long usedBytes, boolean copy) {
+    /** What a decoder may fill for a moment. The collector needs the rest. */
     private static final double USABLE = 0.85;
 
     /** Bytes of objects for each byte of a record, unless the decoder allocates more. */
@@ -35,14 +36,14 @@ record HeapBudget(long maxBytes, long usedBytes, boolean copy) {
         }
     }
 
-    static HeapBudget now() {
+    static HeapBudget now(long fullBytes) {
         Heap heap = Heap.ofThisJvm();
-        return new HeapBudget(heap.maxBytes(), heap.usedBytes(), false);
+        return new HeapBudget(heap.maxBytes(), fullBytes, heap.usedBytes(), false);
     }
 
     /** For a second copy of a state that is in the heap. */
     HeapBudget forCopy() {
-        return new HeapBudget(maxBytes, usedBytes, true);
+        return new HeapBudget(maxBytes, fullBytes, usedBytes, true);
     }
 
     /** Whether a state with that many bytes of records fits, however full the heap is. */
@@ -58,6 +59,8 @@ record HeapBudget(long maxBytes, long usedBytes, boolean copy) {
     private boolean fits(long recordBytes, long objectBytes) {
         long stateBytes = copy ? Math.min(objectBytes, usedBytes + recordBytes) : objectBytes;
         long roomBytes = ((long) (USABLE * maxBytes) - usedBytes) / COPIES;
+        // A state that exists only for a check must not make the group reject commands.
+        if (fullBytes > 0) roomBytes = Math.min(roomBytes, fullBytes - usedBytes);
         return stateBytes <= Math.max(roomBytes, maxBytes / FREE_PART);
     }
 

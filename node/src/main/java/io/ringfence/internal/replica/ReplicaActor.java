@@ -21,7 +21,6 @@ import com.typesafe.config.Config;
 import io.ringfence.api.StateMachine;
 import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
-import io.ringfence.internal.config.SkippedSnapshots;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PermanentFailure;
 import io.ringfence.internal.context.PublishedState;
@@ -98,7 +97,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final RemovalDetector removalDetector;
     private final OperatorReports reports;
     private final Retention retention;
-    private final SkippedSnapshots skipped;
+    private final LogKeeper logKeeper;
     private final HeapReports heap;
     private VolatileState volatileState = VolatileState.NONE;
     private ReplicaClock clock = ReplicaClock.NONE;
@@ -158,7 +157,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         Inbox.Capacity.of(shared),
                         applier::handle,
                         this::applyEarly,
-                        this::onEnded);
+                        chunks::stop);
         this.snapshots = new Snapshots(context, shared, chunks, applier, stateMachine);
         this.reports = new OperatorReports(shared, context.getLog());
         Config config = context.getSystem().settings().config();
@@ -166,14 +165,10 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.removalDetector =
                 new RemovalDetector(shared, siblings.router(), Rosters.mayJoin(config), reader);
         this.retention = storage.retention(config);
-        this.skipped = SkippedSnapshots.of(config);
-        this.heap = new HeapReports(NodeHeap.of(context.getSystem()));
+        NodeHeap nodeHeap = NodeHeap.of(context.getSystem());
+        this.heap = new HeapReports(nodeHeap);
+        this.logKeeper = new LogKeeper(shared, nodeHeap, config);
         this.rules = rules(shared, reader);
-    }
-
-    private void onEnded() {
-        chunks.stop();
-        applier.stop();
     }
 
     private static ReplicaRules rules(GroupContext shared, boolean reader) {
@@ -234,7 +229,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .onCommand(RestoreFailed.class, this::onUnrestored)
                 .onCommand(
                         SnapshotWriteFailed.class,
-                        m -> Effect().none().thenRun(s -> snapshots.on(s, m)))
+                        m -> Effect().none().thenRun(s -> onSnapshotFailed(s, m)))
                 .onCommand(Undecodable.class, m -> Effect().none().thenRun(() -> snapshots.on(m)))
                 .onCommand(
                         SnapshotDue.class, m -> Effect().none().thenRun(applier.taker()::release))
@@ -252,7 +247,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         List<Message> messages = deliveries.stream().map(Deliver::message).toList();
         if (refusesBootstrap(state, messages)) return Effect().none();
         catchUpWithTime();
-        volatileState = volatileState.skipping(skipped.now());
+        volatileState = logKeeper.limited(state, volatileState);
         Decision decision = rules.on(state, volatileState, messages);
         RuleLog.decided(context.getLog(), shared.replica(), messages, decision);
         return carryOut(decision, Optional.of(first.leader()));
@@ -277,6 +272,10 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         removalDetector
                 .poll(rules.liveLeader(state, volatileState).isPresent())
                 .ifPresent(siblings.group()::tell);
+        volatileState = logKeeper.limited(state, volatileState);
+        for (Action action : logKeeper.relief(rules, state, volatileState, applier)) {
+            perform(state, action, Optional.empty());
+        }
         return decide(state, shared.timers().tick());
     }
 
@@ -372,8 +371,13 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     private Effect<Event, ReplicaState> onTaken(ReplicaState state, Taken m) {
         if (!applier.isCurrent(m.generation())) return Effect().none();
-        applier.taker().writeNext();
+        if (m.message() instanceof Local.SnapshotWritten) applier.taker().onEnded();
         return decide(state, m.message());
+    }
+
+    private void onSnapshotFailed(ReplicaState state, SnapshotWriteFailed m) {
+        logKeeper.onSnapshotFailed();
+        snapshots.on(state, m);
     }
 
     private void onRestored(ReplicaState state, Restored m) {

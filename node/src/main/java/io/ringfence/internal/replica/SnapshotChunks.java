@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.persistence.ChunkFailure;
@@ -51,6 +52,7 @@ final class SnapshotChunks {
     private final ReplicaId replica;
     private final Executor executor;
     private final Consumer<Local> toRules;
+    private final long fullBytes;
     private final CompletableFuture<ChunkStore> store;
     private final AtomicBoolean storeClosed = new AtomicBoolean();
     private volatile boolean closed;
@@ -60,12 +62,15 @@ final class SnapshotChunks {
      * @param opening opens the store, and may block
      * @param executor with threads that may block
      * @param toRules passes results to the replica's rules; thread-safe
+     * @param fullBytes see {@link HeapBudget}
      */
     SnapshotChunks(
             ReplicaId replica,
             Supplier<ChunkStore> opening,
             Executor executor,
-            Consumer<Local> toRules) {
+            Consumer<Local> toRules,
+            long fullBytes) {
+        this.fullBytes = fullBytes;
         this.replica = replica;
         this.executor = executor;
         this.toRules = toRules;
@@ -87,7 +92,8 @@ final class SnapshotChunks {
                         shared.replica(),
                         storage.chunks(),
                         context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()),
-                        message -> self.tell(new ReplicaMessage.Tell(message)));
+                        message -> self.tell(new ReplicaMessage.Tell(message)),
+                        NodeHeap.of(context.getSystem()).reading().fullBytes());
         // The actor system's threads may stop before the actor gets to close the store.
         context.getSystem().getWhenTerminated().thenRun(chunks::close);
         return chunks;
@@ -145,7 +151,7 @@ final class SnapshotChunks {
                             new SnapshotVerifier(
                                     () -> SnapshotReader.of(s, snapshot),
                                     snapshot.bytes(),
-                                    HeapBudget::now,
+                                    () -> HeapBudget.now(fullBytes),
                                     () -> closed || cancelled.getAsBoolean());
                     return withRetries(
                             "reading a snapshot back",

@@ -50,6 +50,9 @@ final class SnapshotTaker {
 
     private boolean held;
 
+    /** The snapshots that were started, and whose result the actor has not handled yet. */
+    private int unhandled;
+
     SnapshotTaker(SnapshotChunks chunks, ActorRef<ReplicaMessage> replica, ReplicaMetrics metrics) {
         this.chunks = chunks;
         this.replica = replica;
@@ -76,10 +79,21 @@ final class SnapshotTaker {
         ended.cancel(false);
         next = Optional.empty();
         held = false;
+        unhandled = 0;
+    }
+
+    /** The actor has received the result of a snapshot. */
+    void onEnded() {
+        unhandled--;
+        writeNext();
+    }
+
+    boolean isIdle() {
+        return unhandled == 0 && next.isEmpty();
     }
 
     /** Starts the most recently requested snapshot, unless one is in progress or on hold. */
-    void writeNext() {
+    private void writeNext() {
         if (held || next.isEmpty() || !ended.isDone()) return;
         Request request = next.get();
         next = Optional.empty();
@@ -89,6 +103,7 @@ final class SnapshotTaker {
     private void write(Request request) {
         Attempt attempt = new Attempt(request);
         ended = attempt.ended;
+        unhandled++;
         CompletableFuture<ChunkedSnapshot> writing =
                 chunks.write(request.at().id(), request.content()::records);
         ended.whenComplete((result, cancelled) -> writing.cancel(false));

@@ -151,7 +151,7 @@ final class Snapshots {
         if (!applier.isCurrent(m.generation())) return;
         m.stored().filter(id -> !state.snapshots().ids().contains(id)).ifPresent(chunks::drop);
         report(m.failure(), m.cause());
-        applier.taker().writeNext();
+        applier.taker().onEnded();
         // A recovery source retries, because its group cannot be bootstrapped without the snapshot.
         if (state.pendingFirstEntry().isPresent()) later(new Local.Recovered());
     }

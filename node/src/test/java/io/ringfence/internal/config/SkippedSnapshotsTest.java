@@ -7,7 +7,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.SnapshotSkipping;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,35 +14,40 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SkippedSnapshotsTest {
     private static final long MIB = 1 << 20;
 
-    private final AtomicLong free = new AtomicLong(400 * MIB);
-
     private SkippedSnapshots skipped(String settings) {
         Config config =
                 ConfigFactory.parseString("ringfence.snapshots {" + settings + "}")
                         .withFallback(ConfigFactory.defaultReference());
-        return new SkippedSnapshots(config, 512 * MIB, free::get);
+        return new SkippedSnapshots(config, 512 * MIB);
     }
 
     @Test
-    void theLogTakesAQuarterOfTheHeapAndLessWhenTheHeapIsShort() {
-        SkippedSnapshots skipped = skipped("");
-        assertThat(skipped.now().spacing(SnapshotSettings.standard(), 200 * MIB))
-                .isEqualTo(128 * MIB);
-        free.set(100 * MIB);
-        assertThat(skipped.now().spacing(SnapshotSettings.standard(), 200 * MIB))
-                .isEqualTo(16 * MIB);
+    void snapshotsAreAtMostHalfTheLogsLimitApartAndAQuarterOfTheHeap() {
+        assertThat(spacing(1_000 * MIB)).isEqualTo(128 * MIB);
+        assertThat(spacing(130 * MIB)).isEqualTo(64 * MIB);
+        assertThat(spacing(41 * MIB)).isEqualTo(16 * MIB);
+    }
+
+    private long spacing(long limitBytes) {
+        return skipped("")
+                .within(limitBytes, false)
+                .spacing(SnapshotSettings.standard(), 200 * MIB);
+    }
+
+    @Test
+    void aNodeThatGivesMemoryBackSkipsNothing() {
+        assertThat(skipped("").within(130 * MIB, true)).isEqualTo(SnapshotSkipping.NONE);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"every-entries = 100", "every-size = 1 MiB", "skip = off"})
     void settingsThatAskForMoreSnapshotsAreFollowed(String setting) {
-        free.set(0);
-        assertThat(skipped(setting).now()).isEqualTo(SnapshotSkipping.NONE);
+        assertThat(skipped(setting).within(130 * MIB, false)).isEqualTo(SnapshotSkipping.NONE);
     }
 
     @Test
     void skippingCanBeTurnedOnForAnySpacing() {
-        assertThat(skipped("every-entries = 100, skip = on").now())
+        assertThat(skipped("every-entries = 100, skip = on").within(130 * MIB, false))
                 .isNotEqualTo(SnapshotSkipping.NONE);
     }
 

@@ -122,6 +122,7 @@ class BalanceActorTest {
                         none.snapshotPins(),
                         none.voteHold(),
                         none.skipping(),
+                        none.logLimit(),
                         none.confirmed(),
                         none.verdicts());
         PublishedState published = new PublishedState();

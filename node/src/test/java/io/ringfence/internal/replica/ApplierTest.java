@@ -1,7 +1,6 @@
 package io.ringfence.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestInbox;
@@ -54,7 +53,8 @@ class ApplierTest {
                     R1,
                     () -> new MemoryChunks(config).open("counter", R1, Ownership.BY_DIRECTORY),
                     ForkJoinPool.commonPool(),
-                    message -> {});
+                    message -> {},
+                    /* fullBytes= */ 0);
     private final Applier<Long, String, Long> applier = applier();
 
     /** The state that was read last. */
@@ -190,33 +190,5 @@ class ApplierTest {
             taken.add(replica.expectMessageClass(ReplicaMessage.Taken.class).message());
         }
         return taken;
-    }
-
-    /** A log of an unknown version. Its entries share their bytes, and so take little heap. */
-    private static Log haltingLog(long bytes) {
-        Content command = new Content.Command(Payload.wrap(new byte[1 << 20]));
-        List<Entry> entries = new ArrayList<>();
-        entries.add(Entry.of(EntryId.of(1, 1), 1, new Content.VersionRaised(2)));
-        while (entries.size() <= bytes >> 20) {
-            entries.add(Entry.of(EntryId.of(1, entries.size() + 1L), 1, command));
-        }
-        return Log.EMPTY.append(entries);
-    }
-
-    @Test
-    void theLogsOfAllHaltedReplicasShareAQuarterOfTheHeap() {
-        Log fifth = haltingLog(Runtime.getRuntime().maxMemory() / 5);
-        Applier<Long, String, Long> other = applier();
-        try {
-            applier.apply(fifth, Index.of(1));
-            applier.apply(fifth, Index.of(2));
-            assertThatThrownBy(() -> other.apply(fifth, Index.of(1)))
-                    .hasMessageContainingAll("a quarter of the heap", "entry 1/1");
-            applier.stop();
-            other.apply(fifth, Index.of(2));
-        } finally {
-            applier.stop();
-            other.stop();
-        }
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Decoding a state for which the heap has no room. */
 class SnapshotSlicesTest {
     private static final int MIB = 1 << 20;
-    private static final HeapBudget FULL = new HeapBudget(4 * MIB, 4 * MIB, false);
+    private static final HeapBudget FULL = new HeapBudget(4 * MIB, 0, 4 * MIB, false);
     private static final List<Integer> STATE = IntStream.range(0, 1_000).boxed().toList();
 
     private final Set<Integer> decoded = new HashSet<>();
@@ -93,8 +93,15 @@ class SnapshotSlicesTest {
     }
 
     @Test
+    void aCopyNeverTakesTheHeapAboveTheFullMark() {
+        assertThat(new HeapBudget(1_000 * MIB, 0, 200 * MIB, false).fits(30 * MIB)).isTrue();
+        assertThat(new HeapBudget(1_000 * MIB, 400 * MIB, 200 * MIB, false).fits(30 * MIB))
+                .isFalse();
+    }
+
+    @Test
     void aCopyIsNoLargerThanWhatTheHeapHoldsAlready() {
-        HeapBudget room = new HeapBudget(1_000 * MIB, 150 * MIB, false);
+        HeapBudget room = new HeapBudget(1_000 * MIB, 700 * MIB, 150 * MIB, false);
 
         assertThat(room.fits(100 * MIB)).isFalse();
         assertThat(room.forCopy().fits(100 * MIB)).isTrue();

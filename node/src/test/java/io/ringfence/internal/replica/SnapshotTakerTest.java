@@ -47,7 +47,8 @@ class SnapshotTakerTest {
                     R1,
                     () -> new MemoryChunks(config).open("counter", R1, Ownership.BY_DIRECTORY),
                     ForkJoinPool.commonPool(),
-                    message -> {});
+                    message -> {},
+                    /* fullBytes= */ 0);
     private final SnapshotTaker taker =
             new SnapshotTaker(chunks, replica.getRef(), GroupMetrics.none().replica());
 

@@ -27,10 +27,12 @@ import io.ringfence.protocol.Nonce;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.message.ClockReading;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
+import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.Optional;
@@ -159,6 +161,14 @@ final class ResponseCodec {
                 .build();
     }
 
+    private static Proto.LogRoom logRoom(LogRoom room) {
+        return Proto.LogRoom.newBuilder()
+                .setFirstBytes(room.firstBytes())
+                .setLimitBytes(room.limit().bytes())
+                .setFailing(room.limit().failing())
+                .build();
+    }
+
     private static Proto.ClockReading clockReading(ClockReading clock) {
         Proto.ClockReading.Builder record =
                 Proto.ClockReading.newBuilder().setWallMillis(clock.wallMillis());
@@ -187,6 +197,7 @@ final class ResponseCodec {
         if (report.restoring()) record.setRestoring(true);
         report.halted().ifPresent(record::setHalted);
         record.setComparable(report.comparable());
+        if (!report.room().equals(LogRoom.UNLIMITED)) record.setRoom(logRoom(report.room()));
         if (m.heap().level() != HeapLevel.ROOM) record.setHeap(heapReading(m.heap()));
         m.clock().ifPresent(clock -> record.setClock(clockReading(clock)));
         return record.build();
@@ -336,9 +347,14 @@ final class ResponseCodec {
                                     s -> SnapshotCodec.snapshot(true, s)),
                             p.getRestoring(),
                             p.hasHalted() ? Optional.of(p.getHalted()) : Optional.empty(),
-                            p.getComparable()),
+                            p.getComparable(),
+                            p.hasRoom() ? room(p.getRoom()) : LogRoom.UNLIMITED),
                     optional(p.hasClock(), p.getClock(), Header::clock),
                     p.hasHeap() ? heap(p.getHeap()) : HeapReading.ROOM);
+        }
+
+        private static LogRoom room(Proto.LogRoom p) {
+            return new LogRoom(p.getFirstBytes(), new LogLimit(p.getLimitBytes(), p.getFailing()));
         }
 
         private static HeapReading heap(Proto.HeapReading p) {

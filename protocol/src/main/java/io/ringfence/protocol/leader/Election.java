@@ -102,6 +102,11 @@ public record Election(
         return ElectionBuilder.builder(this).recovery(Optional.of(of)).build();
     }
 
+    /** The fetched log would otherwise stay in memory for as long as the leader leads. */
+    Election adopted() {
+        return ElectionBuilder.builder(this).recovery(Optional.empty()).build();
+    }
+
     Election askedAt(long now) {
         return ElectionBuilder.builder(this).askedAtMillis(now).build();
     }

@@ -20,22 +20,15 @@ import java.util.TreeSet;
  *     compared
  * @param held the newest snapshot of each replica
  * @param restored the replicas that reported a restored state machine on their current stream
- * @param overrun how often log compaction has overtaken each replica since it was last caught up
  * @param acknowledged each voter's match index when its last stream was closed
  */
 public record History(
         SortedMap<Index, SortedMap<ReplicaId, Witnessed>> positions,
         SortedMap<ReplicaId, Snapshot> held,
         SortedSet<ReplicaId> restored,
-        SortedMap<ReplicaId, Integer> overrun,
         SortedMap<ReplicaId, Acknowledged> acknowledged) {
     static final History NONE =
-            new History(
-                    new TreeMap<>(),
-                    new TreeMap<>(),
-                    new TreeSet<>(),
-                    new TreeMap<>(),
-                    new TreeMap<>());
+            new History(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
 
     private static final int POSITIONS_MAX = 32;
 
@@ -60,8 +53,7 @@ public record History(
         while (more.size() > POSITIONS_MAX && oldest.hasNext()) {
             if (!isHeld(oldest.next())) oldest.remove();
         }
-        return new History(
-                Collections.unmodifiableSortedMap(more), held, restored, overrun, acknowledged);
+        return new History(Collections.unmodifiableSortedMap(more), held, restored, acknowledged);
     }
 
     private boolean isHeld(Index at) {
@@ -72,11 +64,7 @@ public record History(
         SortedMap<ReplicaId, Snapshot> more = new TreeMap<>(held);
         more.put(by, snapshot);
         return new History(
-                        positions,
-                        Collections.unmodifiableSortedMap(more),
-                        restored,
-                        overrun,
-                        acknowledged)
+                        positions, Collections.unmodifiableSortedMap(more), restored, acknowledged)
                 .applied(by, snapshot.fingerprint(), witness);
     }
 
@@ -97,7 +85,6 @@ public record History(
                 Collections.unmodifiableSortedMap(less),
                 Collections.unmodifiableSortedMap(fewer),
                 restored,
-                overrun,
                 Collections.unmodifiableSortedMap(others));
     }
 
@@ -106,24 +93,7 @@ public record History(
         SortedSet<ReplicaId> now = new TreeSet<>(restored);
         if (has) now.add(replica);
         else now.remove(replica);
-        return new History(
-                positions, held, Collections.unmodifiableSortedSet(now), overrun, acknowledged);
-    }
-
-    /** Records that log compaction has overtaken the replica once more. */
-    History overrun(ReplicaId replica) {
-        SortedMap<ReplicaId, Integer> more = new TreeMap<>(overrun);
-        more.merge(replica, 1, Integer::sum);
-        return new History(
-                positions, held, restored, Collections.unmodifiableSortedMap(more), acknowledged);
-    }
-
-    /** Records that the replica has all committed entries. */
-    History caughtUp(ReplicaId replica) {
-        SortedMap<ReplicaId, Integer> fewer = new TreeMap<>(overrun);
-        fewer.remove(replica);
-        return new History(
-                positions, held, restored, Collections.unmodifiableSortedMap(fewer), acknowledged);
+        return new History(positions, held, Collections.unmodifiableSortedSet(now), acknowledged);
     }
 
     /** Records a voter's match index when its stream is closed. */
@@ -131,8 +101,7 @@ public record History(
         if (hadAcknowledged(by, incarnation).isAfter(match)) return this;
         SortedMap<ReplicaId, Acknowledged> more = new TreeMap<>(acknowledged);
         more.put(by, new Acknowledged(incarnation, match));
-        return new History(
-                positions, held, restored, overrun, Collections.unmodifiableSortedMap(more));
+        return new History(positions, held, restored, Collections.unmodifiableSortedMap(more));
     }
 
     /** The last index that this incarnation acknowledged on an earlier stream. */

@@ -8,14 +8,23 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.message.Local.CloseSession;
 import io.ringfence.protocol.message.Local.MarkSnapshot;
 import io.ringfence.protocol.message.Local.OpenSession;
+import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Optional;
 
 /** Decides whether the leader accepts a request, and appends those that need no state machine. */
 final class LeaderAdmission {
+    private final SafetyRules rules;
+    private final LeaderSnapshots snapshots;
     private final LeaderEntries entries;
     private final LeaderMembers members;
 
-    LeaderAdmission(LeaderEntries entries, LeaderMembers members) {
+    LeaderAdmission(
+            SafetyRules rules,
+            LeaderSnapshots snapshots,
+            LeaderEntries entries,
+            LeaderMembers members) {
+        this.rules = rules;
+        this.snapshots = snapshots;
         this.entries = entries;
         this.members = members;
     }
@@ -30,11 +39,15 @@ final class LeaderAdmission {
 
     /** The marker makes all replicas take a snapshot at the same index. */
     void onMark(LeaderStep step, MarkSnapshot m) {
-        propose(step, m.request(), new Content.SnapshotMarker());
+        Optional<Rejection> why = rejection(step, 0).or(() -> LeaderLogLimit.markerRejection(step));
+        if (passes(step, m.request(), why)) append(step, m.request(), new Content.SnapshotMarker());
     }
 
     private void propose(LeaderStep step, long request, Content content) {
-        if (!admits(step, request, 0)) return;
+        if (admits(step, request, 0)) append(step, request, content);
+    }
+
+    private void append(LeaderStep step, long request, Content content) {
         step.act(new LeaderAction.Accept(request, entries.append(step, content)));
         step.appended();
     }
@@ -42,6 +55,14 @@ final class LeaderAdmission {
     /** Rejects the request, and returns false, if nothing of that size can be appended now. */
     boolean admits(LeaderStep step, long request, int bytes) {
         Optional<Rejection> why = rejection(step, bytes);
+        if (why.isEmpty()) {
+            snapshots.makeRoom(step);
+            why = rules.heedsLogLimit(LeaderLogLimit.rejection(step, bytes));
+        }
+        return passes(step, request, why);
+    }
+
+    private static boolean passes(LeaderStep step, long request, Optional<Rejection> why) {
         why.ifPresent(rejection -> step.act(new LeaderAction.Reject(request, rejection)));
         return why.isEmpty();
     }

@@ -25,7 +25,8 @@ final class LeaderAppends {
         while (now.open()
                 && now.catchUp().isEmpty()
                 && !now.next().isAfter(log.lastId().index())
-                && maySendMore(step, now)) {
+                && maySendMore(step, now)
+                && LeaderLogLimit.maySend(step, now)) {
             List<Entry> entries =
                     log.slice(now.next(), settings.batchEntriesMax(), settings.batchBytesMax());
             append(step, now, entries);

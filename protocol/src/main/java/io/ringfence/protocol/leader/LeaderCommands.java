@@ -72,6 +72,8 @@ final class LeaderCommands {
         for (int i = 0; i < STEP_ENTRIES_MAX && hasRoom(step.state()); i++) {
             if (!appendNext(step)) break;
         }
+        if (step.replication().deferred().isEmpty()) return;
+        LeaderLogLimit.rejection(step, 0).ifPresent(step::rejectDeferred);
     }
 
     /** Returns false if nothing is due. */
@@ -205,6 +207,7 @@ final class LeaderCommands {
     private static boolean hasRoom(LeaderState s) {
         Replication r = s.replication().orElseThrow();
         LeaderSettings settings = s.seat().settings();
+        if (LeaderLogLimit.rejection(new LeaderStep(s), 0).isPresent()) return false;
         Index local = r.progress().get(s.seat().localReplica()).match();
         long pending = r.log().lastId().index().minus(r.commitIndex().min(local));
         return pending == 0

@@ -28,7 +28,7 @@ final class LeaderHistory {
     boolean onReport(LeaderStep step, Standing from, Report report) {
         setRestored(step, from.replica(), !report.restoring());
         Replication r = step.replication();
-        boolean empty = report.equals(Report.NONE);
+        boolean empty = report.fingerprints().isEmpty() && report.snapshot().isEmpty();
         if (empty || !isChecked(from, r.membership().members())) return false;
         List<Fingerprint> reported = new ArrayList<>(report.fingerprints());
         report.snapshot().ifPresent(s -> reported.add(s.fingerprint()));

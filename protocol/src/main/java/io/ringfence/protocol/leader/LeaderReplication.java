@@ -94,6 +94,7 @@ final class LeaderReplication {
                         DeferredRequests.NONE,
                         step.now());
         step.become(s.in(LeaderPhase.FENCING).with(r).with(Reads.NONE));
+        step.become(step.election().adopted());
         step.publish(new ServingState.NotServing("fencing epoch " + s.term()), s.retryState());
         clock.start(step);
         entries.raiseVersion(step);
@@ -135,6 +136,7 @@ final class LeaderReplication {
     /** Sends the entries appended in this step as one batch. */
     void onAppendedAll(LeaderStep step) {
         if (!step.state().phase().replicates()) return;
+        if (snapshots.isMarkerDue(step)) entries.append(step, new Content.SnapshotMarker());
         for (Progress p : step.replication().progress().values()) LeaderAppends.fill(step, p);
     }
 
@@ -176,7 +178,8 @@ final class LeaderReplication {
         Progress acknowledged =
                 sender.get()
                         .acknowledged(m.from(), m.match(), m.round(), step.now())
-                        .measured(m.heap(), step.now());
+                        .measured(m.heap(), step.now())
+                        .with(m.report().room());
         step.become(step.replication().with(acknowledged.halted(m.report().halted())));
         if (m.match().isAfter(sender.get().match())) LeaderStall.onCatchingUp(step);
         snapshots.onAcknowledged(step, m.from().replica());
@@ -342,6 +345,12 @@ final class LeaderReplication {
             LocalReplicaFailure.stepDownStalled(step, stalled.get());
             return;
         }
+        Optional<String> stuck = LeaderLogLimit.reasonToHandOver(step);
+        if (stuck.isPresent()) {
+            step.handOver(stuck.get());
+            return;
+        }
+        snapshots.makeRoom(step);
         for (Progress p : step.replication().progress().values()) {
             checkTimeouts(step, p);
             snapshots.onTick(step, p.replica());
@@ -367,7 +376,8 @@ final class LeaderReplication {
         } else if (unanswered && !p.inFlight().isEmpty()) {
             step.become(step.replication().with(p.lost(now)));
             LeaderAppends.fill(step, step.replication().progress().get(p.replica()));
-        } else if (now - p.sentAtMillis() >= settings.heartbeatMillis()) {
+        } else if (now - p.sentAtMillis() >= settings.heartbeatMillis()
+                || LeaderLogLimit.isPollDue(step, p)) {
             LeaderAppends.heartbeat(step, p);
         } else if (p.lacks(step.replication().commitIndex())) {
             LeaderAppends.sendCommitIndex(step, p);

@@ -88,7 +88,7 @@ public final class LeaderRules {
         this.clock = new LeaderClock(rules, entries);
         this.replication =
                 new LeaderReplication(rules, reads, snapshots, readiness, members, entries);
-        this.admission = new LeaderAdmission(entries, members);
+        this.admission = new LeaderAdmission(rules, snapshots, entries, members);
         this.commands = new LeaderCommands(admission, entries, new LeaderGrowth(rules));
         this.recovery = new LeaderRecovery(rules, replication);
         this.election = new LeaderElection(rules, recovery);

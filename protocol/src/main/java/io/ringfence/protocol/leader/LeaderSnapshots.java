@@ -4,6 +4,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
 import io.ringfence.protocol.log.SnapshotSkipping;
@@ -19,8 +20,6 @@ import java.util.Optional;
 final class LeaderSnapshots {
     /** The check-quorum intervals to wait for a stalled commit or transfer. */
     static final int WAIT_INTERVALS = 2;
-
-    private static final int DOUBLINGS_MAX = 20;
 
     private final SafetyRules rules;
     private final SnapshotSettings settings;
@@ -125,11 +124,10 @@ final class LeaderSnapshots {
      * no witness will come, and the receiver gets an unconfirmed copy.
      */
     private boolean waitsForWitnesses(LeaderStep step, Progress to) {
-        long limitMillis = WAIT_INTERVALS * step.settings().checkQuorumMillis();
         Replication r = step.replication();
         return !counts(r, to)
                 || !r.hasUncommitted()
-                || LeaderStall.stalledMillis(step) < limitMillis;
+                || LeaderStall.stalledMillis(step) < patienceMillis(step);
     }
 
     private boolean counts(Replication r, Progress p) {
@@ -165,7 +163,6 @@ final class LeaderSnapshots {
             return;
         }
         if (!step.replication().log().holds(offer.snapshot().at())) {
-            overrun(step, p);
             offer(step, p.behind(catchUp.reset(now)));
             return;
         }
@@ -202,7 +199,8 @@ final class LeaderSnapshots {
                         && catchUp.offer().orElseThrow().source().equals(m.source());
         if (!useless) {
             SnapshotCatchUp moved = catchUp.progressed(m.stored(), step.now());
-            step.become(step.replication().with(heard.behind(moved)));
+            TransferWait wait = fetching(step, p, m.stored());
+            step.become(step.replication().with(heard.behind(moved).with(wait)));
             if (catchUp.isProgress(m.stored())) LeaderStall.onCatchingUp(step);
             return;
         }
@@ -211,23 +209,35 @@ final class LeaderSnapshots {
         offer(step, heard.behind(catchUp.without(catchUp.offer().orElseThrow().source())));
     }
 
+    private TransferWait fetching(LeaderStep step, Progress p, int stored) {
+        if (!rules.awaitsTransfers(settings)) return p.transferWait();
+        Log log = step.replication().log();
+        long totalBytes = log.totalBytes(log.lastId().index());
+        return p.transferWait().fetching(stored, totalBytes, step.now(), patienceMillis(step));
+    }
+
+    private static long patienceMillis(LeaderStep step) {
+        return WAIT_INTERVALS * step.settings().checkQuorumMillis();
+    }
+
     /** A replica that has the first entries of the leader's log needs no snapshot any more. */
     void onAcknowledged(LeaderStep step, ReplicaId replica) {
         Replication r = step.replication();
         Progress p = r.progress().get(replica);
         boolean upToDate = !p.match().isBefore(r.commitIndex());
-        if (upToDate && r.history().overrun().containsKey(replica)) {
-            r = r.with(r.history().caughtUp(replica));
+        if (upToDate && p.transferWait().failures() > 0) {
+            p = p.with(p.transferWait().completed(step.now()));
+            r = r.with(p);
             step.become(r);
         }
         boolean startsOver = p.match().equals(Index.ZERO) && rebuildsFromSnapshot(p);
         if (p.catchUp().isEmpty() || startsOver) return;
         SnapshotCatchUp.Offer offer = p.catchUp().get().offer().orElse(null);
         if (!p.match().isBefore(r.log().base().index())) {
-            step.become(r.with(p.caughtUp()));
+            TransferWait wait = p.transferWait().installed(step.now(), patienceMillis(step));
+            step.become(r.with(p.caughtUp().with(wait)));
         } else if (offer != null && !p.match().isBefore(offer.snapshot().index())) {
             // The replica has installed the snapshot, but the log was compacted further meanwhile.
-            overrun(step, p);
             offer(step, p.behind(p.catchUp().get().reset(step.now())));
         }
     }
@@ -246,69 +256,98 @@ final class LeaderSnapshots {
         }
     }
 
-    /** The transfer has to start over. Next time the leader keeps more of its log. */
-    private static void overrun(LeaderStep step, Progress p) {
+    /**
+     * Whether the log needs a snapshot sooner than the settings take one. At a marker all replicas
+     * take theirs, so they can still compare their states.
+     */
+    boolean isMarkerDue(LeaderStep step) {
         Replication r = step.replication();
-        if (LeaderQuorum.isResponsive(step, p)) {
-            step.become(r.with(r.history().overrun(p.replica())));
-        }
+        Log log = r.log();
+        long spacingBytes = LeaderLogLimit.of(step).spacingBytes();
+        boolean bySize = settings.everyEntries() > 0 && settings.everyBytes() > 0;
+        if (bySize && settings.everyBytes() <= spacingBytes) return false;
+        if (log.sizeBytes() < spacingBytes) return false;
+        Snapshot local = r.history().held().get(step.localReplica());
+        Index since = log.newestMarker(log.lastId().index()).max(log.base().index());
+        if (local != null && log.holds(local.at())) since = since.max(local.index());
+        return bytesAfter(log, since) >= spacingBytes;
     }
 
-    /**
-     * Whether the log retained for lagging replicas exceeds its limit. The limit doubles each time
-     * compaction overtakes a replica, so that a resync finishes at any write rate.
-     */
-    private boolean isFull(Replication r) {
+    private static long bytesAfter(Log log, Index index) {
+        return log.totalBytes(log.lastId().index()) - log.totalBytes(index);
+    }
+
+    /** Compacts a log that is near its limit, if it was kept for a replica that lags. */
+    void makeRoom(LeaderStep step) {
+        if (LeaderLogLimit.isHigh(step)) compact(step);
+    }
+
+    /** Whether the entries after that index may stay in memory for a replica that lags. */
+    private boolean mayHold(LeaderStep step, Index after) {
+        Replication r = step.replication();
+        long bytes = bytesAfter(r.log(), after);
+        if (bytes > LeaderLogLimit.of(step).highBytes()) return false;
         long stateBytes =
                 r.history().held().values().stream().mapToLong(Snapshot::bytes).max().orElse(0);
         // Every replica holds the entries that skipped snapshots leave in the log.
         long skipped = skipping.spacing(settings, stateBytes) - settings.everyBytes();
-        long held = Math.max(0, r.log().sizeBytes() - skipped);
-        int times = r.history().overrun().values().stream().max(Integer::compare).orElse(0);
-        return held >> Math.min(times, DOUBLINGS_MAX) > settings.heldBytesMax();
+        return bytes - skipped <= settings.heldBytesMax();
     }
 
     /** Drops the in-memory entries that are in snapshots, and that no replica lacks. */
     private void compact(LeaderStep step) {
         Replication r = step.replication();
+        LogLimit limit = LeaderLogLimit.of(step);
         Index cut = r.log().base().index();
         for (Snapshot s : r.history().held().values()) {
             if (mayCompactBehind(step, s)) {
-                cut = cut.max(SnapshotPositions.compactionIndex(settings, r.log(), s.index()));
+                cut =
+                        cut.max(
+                                SnapshotPositions.compactionIndex(
+                                        settings, limit, r.log(), s.index()));
             }
         }
         // The local replica applies what its leader was asked for: nothing of that may pass it by.
         cut = cut.min(r.progress().get(step.localReplica()).match());
         Snapshot local = r.history().held().get(step.localReplica());
         cut = rules.compactionLimit(cut, local == null ? Index.ZERO : local.index());
-        if (!isFull(r)) cut = cut.min(needed(step));
+        cut = cut.min(needed(step));
         if (!cut.isAfter(r.log().base().index())) return;
         step.become(r.cutBefore(cut));
         for (Progress p : r.progress().values()) {
             step.become(step.replication().with(p));
             if (!p.open() || p.next().isAfter(cut)) continue;
-            if (p.catchUp().isEmpty()) overrun(step, p);
             fallBehind(step, p.replica());
         }
     }
 
-    /** The highest index that every responsive replica has, or will have after its snapshot. */
-    private static Index needed(LeaderStep step) {
-        Replication r = step.replication();
-        Index needed = r.log().lastId().index();
-        for (Progress p : r.progress().values()) {
+    /** The lowest index after which the entries are kept for a responsive replica. */
+    private Index needed(LeaderStep step) {
+        Log log = step.replication().log();
+        Index needed = log.lastId().index();
+        for (Progress p : step.replication().progress().values()) {
             if (!p.open() || !LeaderQuorum.isResponsive(step, p)) continue;
             Optional<SnapshotCatchUp.Offer> offer = p.catchUp().flatMap(SnapshotCatchUp::offer);
-            if (offer.isPresent()) needed = needed.min(offer.get().snapshot().index());
-            else if (p.catchUp().isEmpty()) needed = needed.min(p.match());
+            if (p.catchUp().isPresent() && offer.isEmpty()) continue;
+            Index has = offer.map(o -> o.snapshot().index()).orElse(p.match());
+            has = has.max(log.base().index());
+            if (has.isBefore(needed) && keeps(step, p, has)) needed = has;
         }
         return needed;
+    }
+
+    /** During a transfer the log may grow beyond the setting, and for a voter to its limit. */
+    private boolean keeps(LeaderStep step, Progress p, Index after) {
+        if (LeaderLogLimit.isAwaited(step, p)) return true;
+        if (!p.transferWait().isActive(step.now())) return mayHold(step, after);
+        return bytesAfter(step.replication().log(), after) <= LeaderLogLimit.of(step).highBytes();
     }
 
     /** Compacts behind snapshots that can be offered, and behind any when memory runs short. */
     private boolean mayCompactBehind(LeaderStep step, Snapshot s) {
         Replication r = step.replication();
         boolean committed = r.log().holds(s.at()) && !s.index().isAfter(r.commitIndex());
-        return committed && (isFull(r) || witnesses(step, s).trust(s, true));
+        boolean full = !mayHold(step, r.log().base().index());
+        return committed && (full || witnesses(step, s).trust(s, true));
     }
 }

@@ -7,6 +7,7 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.message.HeapReading;
+import io.ringfence.protocol.message.LogRoom;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,8 @@ import java.util.Optional;
  * @param halted the human-readable reason why its state machine has halted, if it has
  * @param comparison whether a recovering replica has computed the same state as the voters
  * @param markers present while the replica waits for a snapshot that all voters take
+ * @param room how far the replica's log may grow, from its last acknowledgement
+ * @param transferWait the current or last time for which the leader waited for the replica
  * @param heap of the replica's node, from its last acknowledgement
  */
 @RecordBuilder
@@ -56,6 +59,8 @@ public record Progress(
         Optional<String> halted,
         Comparison comparison,
         Optional<MarkerSchedule> markers,
+        LogRoom room,
+        TransferWait transferWait,
         GroupHeap.Reported heap) {
 
     /** The comparison of a recovering replica's state with the voters', on the current stream. */
@@ -85,10 +90,15 @@ public record Progress(
                 Optional.empty(),
                 Comparison.NONE,
                 Optional.empty(),
+                LogRoom.UNLIMITED,
+                TransferWait.NONE,
                 GroupHeap.Reported.ROOM);
     }
 
-    /** A new stream starts at match 0 and knows nothing of the old one. */
+    /**
+     * A new stream starts at match 0 and knows nothing of the old one. The room stays, because the
+     * local replica's is also the leader's.
+     */
     Progress reopening(StreamId fresh, long now) {
         return ProgressBuilder.builder(this).stream(fresh)
                 .open(false)
@@ -240,6 +250,14 @@ public record Progress(
                 .comparison(comparison == Comparison.NONE ? comparison : Comparison.PENDING)
                 .markers(Optional.empty())
                 .build();
+    }
+
+    Progress with(LogRoom now) {
+        return now.equals(room) ? this : ProgressBuilder.builder(this).room(now).build();
+    }
+
+    Progress with(TransferWait now) {
+        return ProgressBuilder.builder(this).transferWait(now).build();
     }
 
     Progress with(Comparison now) {

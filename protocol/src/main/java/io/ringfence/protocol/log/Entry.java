@@ -62,6 +62,13 @@ public final class Entry {
         return bytes;
     }
 
+    /** Shares a small payload with the encoded form too, in an entry that stays an object. */
+    void share() {
+        byte[] bytes = encoded;
+        if (bytes != null && bytes.length <= COPIED_BYTES_MAX)
+            content = format.decode(bytes).content;
+    }
+
     /** Null while the entry has not been encoded. */
     EntryFormat format() {
         return encoded == null ? null : format;

@@ -49,6 +49,9 @@ final class Segment {
 
     private int end;
 
+    /** Whether the entries of a segment that stays unpacked have dropped their second copies. */
+    private boolean shared;
+
     Segment(int first) {
         this.first = first;
         this.end = first;
@@ -100,7 +103,12 @@ final class Segment {
         Entry last = entries[SIZE - 1];
         EntryFormat format = last.format();
         long bytes = totals[SIZE - 1] - totals[first] + entries[first].sizeBytes();
-        if (format == null || bytes > PACKED_BYTES_MAX) return true;
+        if (format == null) return true;
+        if (bytes > PACKED_BYTES_MAX) {
+            if (!shared) for (int slot = first; slot < SIZE; slot++) entries[slot].share();
+            shared = true;
+            return true;
+        }
         // Logs with the same entry have the same entries before it.
         Packed packed = last.packed;
         if (packed == null) packed = new Packed(format, entries, first);

@@ -39,26 +39,35 @@ public final class SnapshotPositions {
     }
 
     /** The last index to compact, once there is a snapshot at {@code at}. */
-    public static Index compactionIndex(SnapshotSettings settings, Log log, Index at) {
+    public static Index compactionIndex(
+            SnapshotSettings settings, LogLimit limit, Log log, Index at) {
         Index base = log.base().index();
         if (!at.isAfter(base)) return at;
-        long totalMin = log.totalBytes(at) - settings.tailBytesMax();
+        long totalMin = log.totalBytes(at) - tailBytes(settings, limit);
         boolean small = log.totalBytes(base) >= totalMin;
         Index bySize = small ? base : log.firstWithTotalBytes(totalMin);
         return bySize.max(Index.of(Math.max(0, at.value() - settings.tailEntriesMax())));
     }
 
+    private static long tailBytes(SnapshotSettings settings, LogLimit limit) {
+        return Math.min(settings.tailBytesMax(), limit.tailBytes());
+    }
+
     /**
-     * Like {@link #compactionIndex(SnapshotSettings, Log, Index)}, but keeps the entries since the
-     * snapshot {@code before} if they fit into {@code tail-size}, so that this snapshot stays
-     * usable. That size limits what a restart reads, and what Akka stores of a replica.
+     * Like the other overload, but keeps the entries since the snapshot {@code before} if they fit
+     * into {@code tail-size}, so that this snapshot stays usable. That size limits what a restart
+     * reads, and what Akka stores of a replica.
      */
     public static Index compactionIndex(
-            SnapshotSettings settings, Log log, Index at, Optional<Snapshot> before) {
-        Index cut = compactionIndex(settings, log, at);
+            SnapshotSettings settings,
+            LogLimit limit,
+            Log log,
+            Index at,
+            Optional<Snapshot> before) {
+        Index cut = compactionIndex(settings, limit, log, at);
         if (before.isEmpty() || !log.holds(before.get().at())) return cut;
         Index from = before.get().index();
-        boolean fits = log.totalBytes(at) - log.totalBytes(from) <= settings.tailBytesMax();
+        boolean fits = log.totalBytes(at) - log.totalBytes(from) <= tailBytes(settings, limit);
         return fits ? cut.min(from) : cut;
     }
 }

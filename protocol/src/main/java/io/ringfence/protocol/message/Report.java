@@ -16,17 +16,29 @@ import java.util.Optional;
  * @param halted the human-readable reason why the state machine has halted, if it has
  * @param comparable whether a recovering replica takes snapshots, so that its state can be compared
  *     before it is readmitted; false for older releases
+ * @param room how far the replica's log may grow
  */
 public record Report(
         List<Fingerprint> fingerprints,
         Optional<Snapshot> snapshot,
         boolean restoring,
         Optional<String> halted,
-        boolean comparable) {
+        boolean comparable,
+        LogRoom room) {
     public static final Report NONE = new Report(List.of(), Optional.empty());
 
     public Report {
         fingerprints = List.copyOf(fingerprints);
+    }
+
+    /** For a replica whose log has no limit. */
+    public Report(
+            List<Fingerprint> fingerprints,
+            Optional<Snapshot> snapshot,
+            boolean restoring,
+            Optional<String> halted,
+            boolean comparable) {
+        this(fingerprints, snapshot, restoring, halted, comparable, LogRoom.UNLIMITED);
     }
 
     /** For a replica that is not recovering. */

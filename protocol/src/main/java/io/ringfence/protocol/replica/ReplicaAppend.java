@@ -6,6 +6,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.message.Message.Append;
 import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
@@ -47,10 +48,41 @@ final class ReplicaAppend {
         if (atBase && !beyond.previous().equals(base)) {
             return ReplicaRules.contradicted(s, volatileState, beyond.previous(), commit);
         }
+        boolean full = !m.entries().isEmpty() && isFull(s, volatileState, beyond, commit);
         if (!rules.holdsPrevious(s, beyond.previous())) {
+            // A mismatch would make the leader send at once what was just declined.
+            if (full && beyond.previous().index().isAfter(s.log().lastId().index())) {
+                return Decision.act(new Action.Keep(volatileState.leaderContact(Index.ZERO)));
+            }
             return mismatch(s, volatileState, m, beyond.previous(), commit);
         }
-        return append(s, volatileState, m, beyond, commit);
+        if (!full) return append(s, volatileState, m, beyond, commit);
+        Append held = first(beyond, s.log().countHeld(beyond.entries()));
+        return append(s, volatileState, held, held, commit);
+    }
+
+    /**
+     * Whether the replica takes no more entries, whatever its leader sends. It still takes them if
+     * no snapshot could make room, because too little is committed (ADR 0063).
+     */
+    private boolean isFull(ReplicaState s, VolatileState volatileState, Append m, Index commit) {
+        Log log = s.log();
+        LogLimit limit = volatileState.logLimit();
+        return rules.isBeyondCap(log.sizeBytes(), limit)
+                && m.previous().index().plus(m.entries().size()).isAfter(log.lastId().index())
+                && ReplicaSnapshots.bytesAfterSnapshot(s, commit) >= limit.spacingBytes();
+    }
+
+    private static Append first(Append m, int count) {
+        return new Append(
+                m.term(),
+                m.leader(),
+                m.stream(),
+                m.previous(),
+                m.entries().subList(0, count),
+                m.commitIndex(),
+                m.round(),
+                m.quiet());
     }
 
     /**

@@ -163,6 +163,19 @@ public final class ReplicaRules {
         return append.committedEarly(ahead, volatileState, newest);
     }
 
+    /**
+     * Takes a snapshot between the common positions if the log is near its limit: after a snapshot
+     * that failed, or because this replica's limit is lower than its leader's. Call it now and
+     * then, while the state machine runs and no snapshot is in progress.
+     *
+     * @param applied the last entry that the state machine has applied
+     * @param urgent whether the node needs the memory even of a log that is not near its limit
+     */
+    public List<Action> relieve(
+            ReplicaState state, VolatileState volatileState, Index applied, boolean urgent) {
+        return snapshots.relieving(state, volatileState, applied, urgent);
+    }
+
     private Decision decide(ReplicaState state, VolatileState volatileState, Message message) {
         if (message instanceof Start m) return onStart(state, m);
         if (message instanceof Tick m) {

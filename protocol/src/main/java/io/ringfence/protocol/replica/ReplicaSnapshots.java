@@ -6,10 +6,13 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.message.Local.SnapshotWritten;
+import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.message.SnapshotChunkMessage.FetchChunk;
@@ -96,6 +99,25 @@ final class ReplicaSnapshots {
         return actions;
     }
 
+    /** See {@link ReplicaRules#relieve}. */
+    List<Action> relieving(
+            ReplicaState s, VolatileState volatileState, Index applied, boolean urgent) {
+        LogLimit limit = volatileState.logLimit();
+        if (!urgent && s.log().sizeBytes() <= limit.highBytes()) return List.of();
+        // The state machine may be ahead of the rules, which would then pass that entry again.
+        boolean level = applied.equals(s.commitIndex().max(volatileState.commitIndex()));
+        if (!level || !s.takesSnapshots() || isApplySuspended(s, volatileState)) return List.of();
+        if (bytesAfterSnapshot(s, applied) <= limit.tailBytes()) return List.of();
+        return List.of(new Action.TakeSnapshot(rules.stamp(s.log(), applied)));
+    }
+
+    /** The size of the entries up to {@code last} that no snapshot includes. */
+    static long bytesAfterSnapshot(ReplicaState s, Index last) {
+        Log log = s.log();
+        Index first = s.snapshot().map(Snapshot::index).orElse(log.base().index());
+        return log.totalBytes(last.max(first).min(log.lastId().index())) - log.totalBytes(first);
+    }
+
     /** Whether a snapshot position lies in {@code (from, to]}, even one that will be skipped. */
     boolean mayBeDue(ReplicaState s, Index from, Index to) {
         return rules.newestPosition(settings, s.log(), from, to).value() > 0;
@@ -137,7 +159,8 @@ final class ReplicaSnapshots {
             return new Decision(damaged.events(), actions);
         }
         Index cut =
-                SnapshotPositions.compactionIndex(settings, s.log(), taken.index(), s.snapshot());
+                SnapshotPositions.compactionIndex(
+                        settings, volatileState.logLimit(), s.log(), taken.index(), s.snapshot());
         EntryId base = s.log().idAt(cut).orElseThrow();
         Snapshot recorded = taken.withCopyOf(copyOf(s, volatileState));
         List<Event> events = List.of(new Event.SnapshotTaken(recorded, base));
@@ -240,7 +263,9 @@ final class ReplicaSnapshots {
                 fingerprints,
                 heartbeat || pending.snapshot() || ofCopy ? newest : Optional.empty(),
                 pending.restoring() || pending.halted().isPresent() || unread,
-                pending.halted());
+                pending.halted(),
+                /* comparable= */ false,
+                LogRoom.of(s.log(), volatileState.logLimit()));
     }
 
     /**
@@ -252,6 +277,7 @@ final class ReplicaSnapshots {
                 (settings.everyEntries() > 0 || s.snapshot().isPresent())
                         && volatileState.halted().isEmpty();
         boolean unread = ReplicaDiskCheck.isAwaited(s, volatileState);
-        return new Report(List.of(), s.snapshot(), unread, Optional.empty(), comparable);
+        LogRoom room = LogRoom.of(s.log(), volatileState.logLimit());
+        return new Report(List.of(), s.snapshot(), unread, Optional.empty(), comparable, room);
     }
 }

@@ -12,6 +12,7 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Moment;
 import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.Readmission;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.Round;
@@ -25,6 +26,7 @@ import io.ringfence.protocol.TermFence;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
@@ -441,6 +443,21 @@ public class SafetyRules {
     /** Its session executes a command once, and a rejection would claim that it never did. */
     public boolean passesAsRetry(boolean appendedBefore) {
         return appendedBefore;
+    }
+
+    /** A leader appends no command to a log that has reached its limit (ADR 0063). */
+    public Optional<Rejection> heedsLogLimit(Optional<Rejection> full) {
+        return full;
+    }
+
+    /** A replica relies on no leader to limit its log. */
+    boolean isBeyondCap(long logBytes, LogLimit limit) {
+        return logBytes >= limit.capBytes();
+    }
+
+    /** A snapshot is of no use unless the leader keeps the entries after it until it arrives. */
+    public boolean awaitsTransfers(SnapshotSettings settings) {
+        return settings.heldBytesMax() > 0;
     }
 
     /** The replicas that contradict a majority about the same position. */

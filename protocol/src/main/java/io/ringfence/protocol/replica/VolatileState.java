@@ -8,6 +8,7 @@ import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -26,6 +27,7 @@ import java.util.function.Predicate;
  * @param transfer the snapshot that is being received
  * @param untold what has yet to be reported to the leader
  * @param skipping which snapshots the replica skips at present
+ * @param logLimit how large its log may become at present
  * @param confirmed the copied snapshot that a quorum has confirmed since it was recorded
  * @param verdicts how often a leader has quarantined the replica since it started
  */
@@ -45,6 +47,7 @@ public record VolatileState(
         Optional<SnapshotPins> snapshotPins,
         VoteHold voteHold,
         SnapshotSkipping skipping,
+        LogLimit logLimit,
         Optional<SnapshotId> confirmed,
         int verdicts) {
     /** After a restart. */
@@ -107,6 +110,7 @@ public record VolatileState(
                 Optional.empty(),
                 VoteHold.FORGOTTEN,
                 SnapshotSkipping.NONE,
+                LogLimit.NONE,
                 Optional.empty(),
                 0);
     }
@@ -119,6 +123,12 @@ public record VolatileState(
         return now.equals(skipping)
                 ? this
                 : VolatileStateBuilder.builder(this).skipping(now).build();
+    }
+
+    public VolatileState limited(LogLimit now) {
+        return now.equals(logLimit)
+                ? this
+                : VolatileStateBuilder.builder(this).logLimit(now).build();
     }
 
     /** A new stream cancels any transfer. Its stored chunks will be found again. */

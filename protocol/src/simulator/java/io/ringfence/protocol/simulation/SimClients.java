@@ -12,6 +12,7 @@ final class SimClients {
     private final Ledger ledger;
     private final Consumer<String> trace;
     private boolean premature;
+    private long fullLogs;
 
     SimClients(Ledger ledger, Consumer<String> trace) {
         this.ledger = ledger;
@@ -26,6 +27,15 @@ final class SimClients {
     void onAccepted(SimNode n, LeaderAction.Accept accepted) {
         if (premature) ledger.onWritten(accepted.request(), accepted.entry());
         else n.pending.put(accepted.entry().index().value(), accepted);
+    }
+
+    void onRejected(LeaderAction.Reject rejected) {
+        if (rejected.rejection().reason().contains("its snapshots fail")) fullLogs++;
+    }
+
+    /** How many requests were rejected because snapshots fail. */
+    long fullLogs() {
+        return fullLogs;
     }
 
     private void outcome(long request, String outcome) {

@@ -22,6 +22,7 @@ import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
@@ -200,7 +201,7 @@ final class SimCluster {
     /** Restarts only the replica, from its journal. */
     void restart(SimNode n, String remark) {
         n.crash = SimNode.Crash.NONE;
-        n.volatileState = VolatileState.NONE.at(n.nowMillis);
+        n.volatileState = VolatileState.NONE.at(n.nowMillis).limited(n.logLimit);
         traceLine(ReplicaLines.replica(n.state, n.volatileState) + remark);
         recover(n);
         if (n.state.incarnation().isEmpty()) {
@@ -354,13 +355,22 @@ final class SimCluster {
         n.nowMillis += millis;
         n.wallMillis = Math.max(0, n.wallMillis + millis + wallJumpMillis);
         if (!n.up) return;
-        n.volatileState = n.volatileState.skipping(configured.skipping(chance));
+        n.volatileState = n.volatileState.skipping(configured.skipping(chance)).limited(n.logLimit);
         Local.Tick tick = new Local.Tick(n.nowMillis, n.wallMillis, chance);
         if (!n.hangs) {
+            relieve(n);
             Decision decision = rules(n).on(n.state, n.volatileState, tick);
             for (Action action : decision.actions()) perform(n, n.id, null, action);
         }
         if (n.up && n.leading) atLeader(n, ledger.decisions().effects().after(tick, n, ledger));
+    }
+
+    /** As in {@code LogKeeper}. */
+    private void relieve(SimNode n) {
+        if (n.lost || n.state.log().sizeBytes() <= n.logLimit.highBytes()) return;
+        if (n.store.jobs.stream().anyMatch(SimStore.Write.class::isInstance)) return;
+        rules(n).relieve(n.state, n.volatileState, Index.of(n.applied), false)
+                .forEach(action -> perform(n, n.id, null, action));
     }
 
     // The network.
@@ -403,7 +413,26 @@ final class SimCluster {
         SimNode n = nodes.get(p.to());
         if (isCut(p) || !n.up) return;
         if (!p.toLeader()) atReplica(n, p.from(), p.message());
-        else if (n.leading) atLeader(n, p.message());
+        else if (n.leading) atLeader(n, asUnderstood(p));
+    }
+
+    private Message asUnderstood(Packet p) {
+        boolean hidden = nodes.get(p.from()).hidesLogLimit && !p.from().equals(p.to());
+        if (!hidden || !(p.message() instanceof Response.Appended m)) return p.message();
+        Report r = m.report();
+        Report older =
+                new Report(
+                        r.fingerprints(), r.snapshot(), r.restoring(), r.halted(), r.comparable());
+        return new Response.Appended(
+                m.from(),
+                m.term(),
+                m.leader(),
+                m.stream(),
+                m.match(),
+                m.round(),
+                older,
+                m.clock(),
+                m.heap());
     }
 
     /** Sends a message to a replica from a leader that is not part of the simulation. */
@@ -516,6 +545,7 @@ final class SimCluster {
         if (trace != null) traceLine("  write " + ReplicaLines.event(event));
         ledger.onEvent(before, event, n.state);
         quorumCheck.onEvent(n, before, event);
+        LogLedger.onEvent(n);
         ledger.divergence().onEvent(n, before, event);
         ledger.snapshots().onEvent(n, before.snapshots(), event);
     }
@@ -591,6 +621,7 @@ final class SimCluster {
         ledger.decisions().offer(n);
         ledger.onLeader(before, n.leader);
         growth.onLeader(n, before, messages, decision.actions());
+        LogLedger.onLeader(n, before);
         if (hasRealTime()) times.onLeader(n, before, messages);
         for (LeaderAction action : decision.actions()) perform(n, action);
         if (trace != null && before.phase() != n.leader.phase()) {
@@ -607,6 +638,7 @@ final class SimCluster {
         } else if (action instanceof LeaderAction.Accept a) {
             clients.onAccepted(n, a);
         } else if (action instanceof LeaderAction.Reject a) {
+            clients.onRejected(a);
             ledger.onOutcome(a.request(), "rejected");
         } else if (action instanceof LeaderAction.AllowRead a) {
             n.reads.add(new SimNode.WaitingRead(a.request(), a.at()));

@@ -9,6 +9,9 @@ import java.util.List;
  * failed run can be written as a script.
  */
 interface SimFeature {
+    /** Called once, before the nodes start. */
+    default void beforeStart() {}
+
     /** Called every few milliseconds, in all phases. */
     default void onStep() {}
 

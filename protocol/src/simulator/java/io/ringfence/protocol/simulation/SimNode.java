@@ -7,6 +7,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.replica.Checkpoints;
 import io.ringfence.protocol.replica.Event;
@@ -107,6 +108,18 @@ final class SimNode {
 
     /** The snapshot could not be restored, so the replica applies nothing. */
     boolean lost;
+
+    /** Its flag says whether the latest snapshot has failed. */
+    LogLimit logLimit = LogLimit.NONE;
+
+    /** Leaders on other nodes ignore the limit, as those of an earlier build do. */
+    boolean hidesLogLimit;
+
+    /** None of its own snapshots is written. */
+    boolean snapshotsFail;
+
+    /** How much longer it takes to store a chunk that was received. */
+    long chunkMillis;
 
     int starts;
 

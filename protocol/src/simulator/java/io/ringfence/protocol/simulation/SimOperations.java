@@ -6,6 +6,7 @@ import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
@@ -70,6 +71,22 @@ abstract class SimOperations {
     final void heap(SimNode n, HeapLevel level) {
         recorded("heap", n, level.number());
         n.heap = level;
+    }
+
+    /** From the node's next start or tick. */
+    final void limitLog(SimNode n, long bytes) {
+        recorded("limit-log", n, bytes);
+        n.logLimit = new LogLimit(bytes, false);
+    }
+
+    final void hideLogLimit(SimNode n) {
+        recorded("hide-log-limit", n);
+        n.hidesLogLimit = true;
+    }
+
+    final void failSnapshots(SimNode n, boolean fail) {
+        recorded(fail ? "break-snapshots" : "mend-snapshots", n);
+        n.snapshotsFail = fail;
     }
 
     final void lead(SimNode n) {

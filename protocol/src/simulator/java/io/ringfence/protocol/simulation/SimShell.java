@@ -4,6 +4,7 @@ import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
@@ -136,6 +137,8 @@ final class SimShell {
     }
 
     private void write(SimNode n, SimStore.Write job) {
+        n.logLimit = new LogLimit(n.logLimit.bytes(), n.snapshotsFail);
+        if (n.snapshotsFail) return;
         if (job.next() == job.chunks().size()) {
             rules.accept(n, new Local.SnapshotWritten(job.snapshot()));
             return;

@@ -144,7 +144,8 @@ class SimTurns extends SimOperations implements SimPlacement {
             }
             r.process.onStep();
             if (!r.works && !n.hangs && !n.store.jobs.isEmpty()) {
-                workIn(n, r, network.latencyMillis());
+                long slowMillis = n.store.jobs.peek() instanceof SimStore.Put ? n.chunkMillis : 0;
+                workIn(n, r, network.latencyMillis() + slowMillis);
             }
         }
         network.post();

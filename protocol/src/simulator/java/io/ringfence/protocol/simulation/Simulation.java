@@ -36,6 +36,7 @@ final class Simulation extends SimTurns {
                     SimReplicaFaults::new,
                     SimStall::new,
                     SimHeaps::new,
+                    SimLogLimits::new,
                     SimFailover::new,
                     // The last one, because the group may not survive it.
                     SimBlackout::new);
@@ -103,6 +104,7 @@ final class Simulation extends SimTurns {
     /** Returns how often each counted event occurred. */
     SortedMap<String, Long> run() {
         time().pass(1);
+        features.forEach(SimFeature::beforeStart);
         nodes().forEach(this::start);
         for (int i = 0; i < faultySteps; i++) faultyStep();
         while (core.awaitsItsMoment()) faultyStep();

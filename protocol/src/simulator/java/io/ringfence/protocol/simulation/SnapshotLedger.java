@@ -121,8 +121,9 @@ final class SnapshotLedger {
 
     /** Called when a replica starts a snapshot of the state that it has just reached. */
     void onPosition(SimNode node, LogPosition at) {
+        boolean nearLimit = node.state.log().sizeBytes() > node.logLimit.highBytes();
         Ledger.check(
-                model.isPosition(settings, Index.of(node.applied)),
+                nearLimit || model.isPosition(settings, Index.of(node.applied)),
                 "snapshots are taken at the same entries by all",
                 node.id + " takes one at " + at.id());
         ledger.machines().accept(new SimulatedGroup.Take(node.id, at.id()));

@@ -34,7 +34,7 @@ class SnapshotSettingsTest {
             for (int tailBytes : new int[] {0, 1, 60, 500, 100_000}) {
                 SnapshotSettings settings = tail(tailEntries, tailBytes);
                 for (Index at = log.base().index(); !at.isAfter(Index.of(40)); at = at.next()) {
-                    assertThat(SnapshotPositions.compactionIndex(settings, log, at))
+                    assertThat(SnapshotPositions.compactionIndex(settings, LogLimit.NONE, log, at))
                             .as("%s of %s at %s", settings, log, at)
                             .isEqualTo(oneByOne(log, at, tailEntries, tailBytes));
                 }
@@ -48,19 +48,31 @@ class SnapshotSettingsTest {
         Optional<Snapshot> before = Optional.of(Replicas.snapshot("1/4"));
         int four = 4 * (int) Replicas.ENTRY_BYTES;
         Index eight = Index.of(8);
-        assertThat(SnapshotPositions.compactionIndex(tail(1, four), log, eight, before))
+        assertThat(
+                        SnapshotPositions.compactionIndex(
+                                tail(1, four), LogLimit.NONE, log, eight, before))
                 .isEqualTo(Index.of(4));
-        assertThat(SnapshotPositions.compactionIndex(tail(1, four - 1), log, eight, before))
+        assertThat(
+                        SnapshotPositions.compactionIndex(
+                                tail(1, four - 1), LogLimit.NONE, log, eight, before))
                 .isEqualTo(Index.of(7));
-        assertThat(SnapshotPositions.compactionIndex(tail(6, 2 * four), log, eight, before))
+        assertThat(
+                        SnapshotPositions.compactionIndex(
+                                tail(6, 2 * four), LogLimit.NONE, log, eight, before))
                 .isEqualTo(Index.of(2));
-        assertThat(SnapshotPositions.compactionIndex(tail(1, four), log, eight, Optional.empty()))
+        assertThat(
+                        SnapshotPositions.compactionIndex(
+                                tail(1, four), LogLimit.NONE, log, eight, Optional.empty()))
                 .isEqualTo(Index.of(7));
         Log beyond = log.compactUpTo(Index.of(5));
-        assertThat(SnapshotPositions.compactionIndex(tail(1, four), beyond, eight, before))
+        assertThat(
+                        SnapshotPositions.compactionIndex(
+                                tail(1, four), LogLimit.NONE, beyond, eight, before))
                 .isEqualTo(Index.of(7));
         Log at = log.compactUpTo(Index.of(4));
-        assertThat(SnapshotPositions.compactionIndex(tail(1, four), at, eight, before))
+        assertThat(
+                        SnapshotPositions.compactionIndex(
+                                tail(1, four), LogLimit.NONE, at, eight, before))
                 .isEqualTo(Index.of(4));
     }
 

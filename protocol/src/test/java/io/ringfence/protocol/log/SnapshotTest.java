@@ -122,7 +122,7 @@ class SnapshotTest {
         SnapshotSettings settings = new SnapshotSettings(4, 0, 0, entries, bytes, 0, 1, 1);
         Log log = log("1/1 1/2 1/3 1/4 1/5 1/6 1/7");
         assertThat(log.entry(Index.of(1)).sizeBytes()).isEqualTo(67);
-        assertThat(SnapshotPositions.compactionIndex(settings, log, Index.of(6)))
+        assertThat(SnapshotPositions.compactionIndex(settings, LogLimit.NONE, log, Index.of(6)))
                 .isEqualTo(Index.of(cut));
     }
 
@@ -200,7 +200,9 @@ class SnapshotTest {
     @Test
     void theTailNeverReachesBelowTheBase() {
         Log cut = log("1/1 1/2 1/3 1/4 1/5 1/6").compactUpTo(Index.of(4));
-        assertThat(SnapshotPositions.compactionIndex(ReplicaScene.SNAPSHOTS, cut, Index.of(5)))
+        assertThat(
+                        SnapshotPositions.compactionIndex(
+                                ReplicaScene.SNAPSHOTS, LogLimit.NONE, cut, Index.of(5)))
                 .isEqualTo(Index.of(4));
     }
 

@@ -421,6 +421,12 @@ public enum Mutant {
     FULL_FOLLOWER_IGNORED(GrowthMutants.FULL_FOLLOWER_IGNORED),
     /** A full group rejects the retry of a command that it has applied. */
     RETRY_REJECTED_AS_FULL(GrowthMutants.RETRY_REJECTED_AS_FULL),
+    /** A leader appends commands whatever the limit of its log. */
+    LOG_UNLIMITED(LogMutants.LOG_UNLIMITED),
+    /** A replica takes all entries that a leader sends. */
+    REPLICA_UNCAPPED(LogMutants.REPLICA_UNCAPPED),
+    /** A leader never keeps its log for a transfer that is slower than the writes. */
+    TRANSFER_NOT_AWAITED(LogMutants.TRANSFER_NOT_AWAITED),
     /** A replica is resynchronized from an unconfirmed state. */
     RESYNCHRONISED_FROM_ANYBODY(
             new SafetyRules() {

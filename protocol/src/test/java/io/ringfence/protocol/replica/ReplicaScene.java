@@ -13,6 +13,7 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
@@ -143,6 +144,15 @@ public final class ReplicaScene {
     /** The same disk, another process. */
     public ReplicaScene restarted() {
         return of(state);
+    }
+
+    ReplicaScene limited(long bytes) {
+        volatileState = volatileState.limited(new LogLimit(bytes, false));
+        return this;
+    }
+
+    List<Action> relief(long applied, boolean urgent) {
+        return rules.relieve(state, volatileState, Index.of(applied), urgent);
     }
 
     public ReplicaState state() {

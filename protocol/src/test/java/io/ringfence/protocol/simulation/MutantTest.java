@@ -69,6 +69,10 @@ class MutantTest {
     private static final Set<Mutant> OF_HEAPS =
             EnumSet.range(Mutant.GROWTH_ADMITTED, Mutant.RETRY_REJECTED_AS_FULL);
 
+    /** Only runs with limited logs can find these. */
+    private static final Set<Mutant> OF_LOGS =
+            EnumSet.range(Mutant.LOG_UNLIMITED, Mutant.TRANSFER_NOT_AWAITED);
+
     static Stream<Mutant> foundByChance() {
         return EnumSet.complementOf(EnumSet.copyOf(SCRIPTED)).stream();
     }
@@ -90,6 +94,7 @@ class MutantTest {
     private static SimChance draws(Mutant mutant, long seed) {
         SimChance draws = new SimChance(seed);
         if (OF_MEMBERS.contains(mutant)) draws.with("joiners", true).with("lost disk", true);
+        if (OF_LOGS.contains(mutant)) draws.with("snapshots", true).with("log limits", true);
         if (OF_LEASES.contains(mutant)) {
             draws.with("read leases", true).with("restart of the others", true);
             draws.with("one voter", false);

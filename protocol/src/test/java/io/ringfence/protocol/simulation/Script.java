@@ -9,6 +9,7 @@ import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Membership;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MessageLines;
@@ -125,6 +126,12 @@ final class Script {
             case "poison" -> world.localReplicaFails(node(w[1]), new Failure.Permanent("broken"));
             case "fill" -> nodes(w[1]).forEach(n -> n.full = true);
             case "heap" -> node(w[1]).heap = HeapLevel.of(Integer.parseInt(w[2]));
+            case "limit-log" ->
+                    nodes(w[1])
+                            .forEach(n -> n.logLimit = new LogLimit(Long.parseLong(w[2]), false));
+            case "hide-log-limit" -> node(w[1]).hidesLogLimit = true;
+            case "break-snapshots" -> nodes(w[1]).forEach(n -> n.snapshotsFail = true);
+            case "mend-snapshots" -> nodes(w[1]).forEach(n -> n.snapshotsFail = false);
             case "hang" -> node(w[1]).hangs = true;
             case "unhang" -> node(w[1]).hangs = false;
             case "free" -> nodes(w[1]).forEach(n -> n.full = false);

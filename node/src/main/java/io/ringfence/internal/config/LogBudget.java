@@ -1,0 +1,71 @@
+package io.ringfence.internal.config;
+
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
+
+/**
+ * The limit of one group's log on this node (ADR 0063). It is the log's share of the budget, or
+ * more while the heap has room below its warning mark. Sizes of logs are sums of {@code
+ * Entry.sizeBytes}. Not thread-safe.
+ */
+public final class LogBudget {
+    /** A log takes at most this percentage of its size in the heap: see {@code LogMemoryTest}. */
+    public static final int HEAP_PERCENT = 125;
+
+    /** Two appends of the default size, however many groups there are. */
+    private static final long BYTES_MIN = 1 << 20;
+
+    private final MemoryBudget budget;
+    private Heap.Collected last;
+    private Heap.Collected lastComplete;
+
+    /** This group's part of what is free below the warning mark, beside everything but its log. */
+    private long roomBytes;
+
+    private long targetBytes;
+    private long limitBytes;
+
+    public LogBudget(MemoryBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Call it often, with the present size of the log. */
+    public void update(long logBytes, HeapReading reading) {
+        Heap heap = Heap.ofThisJvm();
+        update(logBytes, reading, heap.last(), heap.lastComplete());
+    }
+
+    void update(long logBytes, HeapReading reading, Heap.Collected now, Heap.Collected complete) {
+        // Garbage only hides room, so only a complete collection can show that there is less.
+        if (!complete.equals(lastComplete)) roomBytes = room(logBytes, reading, complete);
+        if (!now.equals(last)) roomBytes = Math.max(roomBytes, room(logBytes, reading, now));
+        lastComplete = complete;
+        last = now;
+        long shareBytes = budget.bytes(MemoryBudget.Buffer.LOG) * 100 / HEAP_PERCENT;
+        if (reading.level().isAtLeast(HeapLevel.GIVING_BACK)) shareBytes /= 2;
+        // Without marks, nothing else would end the loan.
+        boolean lends =
+                reading.level() == HeapLevel.ROOM && now.leftBytes() < reading.maxBytes() / 4 * 3;
+        targetBytes = Math.max(Math.max(BYTES_MIN, shareBytes), lends ? roomBytes : 0);
+        // A limit falls only as snapshots compact the log, so that writes go on meanwhile.
+        long beforeBytes = limitBytes == 0 ? logBytes + targetBytes / 8 : limitBytes;
+        limitBytes = Math.max(targetBytes, Math.min(beforeBytes, logBytes + targetBytes / 2));
+    }
+
+    private long room(long logBytes, HeapReading reading, Heap.Collected collected) {
+        HeapMarks marks = new HeapMarks(reading.maxBytes(), reading.fullBytes());
+        long markBytes = marks.isOn() ? marks.bytes(HeapLevel.WARNING) : marks.maxBytes() / 2;
+        long otherBytes = Math.max(0, collected.leftBytes() - logBytes);
+        return (markBytes - otherBytes) / budget.groups();
+    }
+
+    /** The limit that the log should have, by which snapshots are spaced. */
+    public long targetBytes() {
+        return targetBytes;
+    }
+
+    /** The limit that the log has. It exceeds the target while that has only just fallen. */
+    public long limitBytes() {
+        return limitBytes;
+    }
+}

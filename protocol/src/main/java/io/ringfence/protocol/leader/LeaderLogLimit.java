@@ -1,0 +1,175 @@
+package io.ringfence.protocol.leader;
+
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.LogLimit;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Keeps the logs in memory within the limits that the replicas report (ADR 0063). The leader's log
+ * shares its entries with the local replica's, and has the same limit.
+ */
+final class LeaderLogLimit {
+    /** Deletes, lease renewals and the like, which may use the reserve. */
+    private static final int SMALL_COMMAND_BYTES_MAX = 256;
+
+    /** A snapshot may end at any moment, so a full log is polled this often in each heartbeat. */
+    private static final int POLLS = 10;
+
+    private static final long KIB = 1 << 10;
+
+    private LeaderLogLimit() {}
+
+    static LogLimit of(LeaderStep step) {
+        return local(step).room().limit();
+    }
+
+    private static Progress local(LeaderStep step) {
+        return step.replication().progress().get(step.localReplica());
+    }
+
+    static boolean isHigh(LeaderStep step) {
+        return step.replication().log().sizeBytes() > of(step).highBytes();
+    }
+
+    /** Why the logs have no room for a command of that size. */
+    static Optional<Rejection> rejection(LeaderStep step, int bytes) {
+        Log log = step.replication().log();
+        boolean small = bytes <= SMALL_COMMAND_BYTES_MAX;
+        Progress local = local(step);
+        if (lacksRoom(log, local, small)) return Optional.of(full(step, local));
+        LogLimit limit = local.room().limit();
+        long freeBytes = limit.bytes() - log.sizeBytes();
+        long neededBytes = small ? 0 : limit.reserveBytes();
+        Progress lacking = null;
+        for (Progress p : step.replication().progress().values()) {
+            if (isAwaited(step, p) && freeBytes - savedBytes(step, p) <= neededBytes) {
+                String reason = "writes are slowed until " + p.replica() + " has caught up";
+                return Optional.of(overloaded(step, reason));
+            }
+            if (lacksRoom(log, p, small) && isResponsiveVoter(step, p)) lacking = p;
+        }
+        if (freeBytes <= neededBytes) return Optional.of(full(step, local));
+        if (lacking == null || hasQuorumWithRoom(step, small)) return Optional.empty();
+        return Optional.of(full(step, lacking));
+    }
+
+    /** A snapshot that is installed replaces the log, so the receiver's room does not count. */
+    private static boolean lacksRoom(Log log, Progress p, boolean small) {
+        long neededBytes = small ? 0 : p.room().limit().reserveBytes();
+        return p.room().freeBytes(log.totalBytes(log.lastId().index())) <= neededBytes
+                && p.open()
+                && p.catchUp().isEmpty();
+    }
+
+    private static boolean isResponsiveVoter(LeaderStep step, Progress p) {
+        return LeaderQuorum.isResponsive(step, p)
+                && p.standing().filter(Standing::isVoter).isPresent()
+                && step.members().quorum().all().contains(p.replica());
+    }
+
+    private static boolean hasQuorumWithRoom(LeaderStep step, boolean small) {
+        Set<ReplicaId> withRoom = new TreeSet<>();
+        for (Progress p : step.replication().progress().values()) {
+            if (isResponsiveVoter(step, p) && !lacksRoom(step.replication().log(), p, small)) {
+                withRoom.add(p.replica());
+            }
+        }
+        return step.members().quorum().isMetBy(withRoom);
+    }
+
+    /**
+     * Whether the leader keeps its log for a replica even if that slows writes. It does so only for
+     * a replica that is or will be a voter, that responds, and that a snapshot will help.
+     */
+    static boolean isAwaited(LeaderStep step, Progress p) {
+        if (!p.transferWait().isActive(step.now())) return false;
+        Members.Aim aim = step.members().learners().get(p.replica());
+        boolean votes = aim == null ? step.members().voter(p.replica()).isPresent() : aim.votes();
+        return votes && p.open() && LeaderQuorum.isResponsive(step, p) && !isStuck(p);
+    }
+
+    /**
+     * The room that is saved for the rest of a transfer, so that writes slow down and do not stop.
+     * It falls from three quarters to one quarter while chunks arrive, and then to nothing.
+     */
+    private static long savedBytes(LeaderStep step, Progress p) {
+        SnapshotCatchUp.Offer offer = p.catchUp().flatMap(SnapshotCatchUp::offer).orElse(null);
+        if (offer == null || p.transferWait().chunks() >= offer.snapshot().chunks()) return 0;
+        long usedBytes =
+                p.transferWait().fromBytes() - step.replication().log().origin().totalBytes();
+        long quarter = Math.max(0, of(step).bytes() - Math.max(0, usedBytes)) / 4;
+        return 3 * quarter - 2 * quarter / offer.snapshot().chunks() * p.transferWait().chunks();
+    }
+
+    private static boolean isStuck(Progress p) {
+        return p.room().limit().failing() || p.halted().isPresent();
+    }
+
+    private static Rejection full(LeaderStep step, Progress p) {
+        String full =
+                ("the log of " + p.replica() + " has reached its limit of ")
+                        + (p.room().limit().bytes() / KIB + " KiB");
+        if (!isStuck(p)) return overloaded(step, full + ", and waits for a snapshot");
+        return Rejection.Overloaded.ofFull(
+                (full + ", because ")
+                        + (p.halted().isPresent() ? "it has halted" : "its snapshots fail")
+                        + ". The status of the group has the cause, and says what to do");
+    }
+
+    private static Rejection overloaded(LeaderStep step, String reason) {
+        return new Rejection.Overloaded(
+                step.settings().heartbeatMillis(), "overloaded: " + reason, false);
+    }
+
+    /** A marker leads to a snapshot, so it may exceed the limit, which an operator relies on. */
+    static Optional<Rejection> markerRejection(LeaderStep step) {
+        LogLimit limit = of(step);
+        boolean fits = step.replication().log().sizeBytes() < limit.bytes() + limit.spacingBytes();
+        return fits ? Optional.empty() : Optional.of(full(step, local(step)));
+    }
+
+    /**
+     * Whether the replica may be sent its next entries. Beyond its limit it gets them only while
+     * nothing commits without it.
+     */
+    static boolean maySend(LeaderStep step, Progress p) {
+        long sentBytes = step.replication().log().totalBytes(Index.of(p.next().value() - 1));
+        return p.room().freeBytes(sentBytes) > 0
+                || p.replica().equals(step.localReplica())
+                || LeaderStall.stalledMillis(step) >= step.settings().retransmitMillis();
+    }
+
+    /** Whether a heartbeat is due early, to learn that the replica has compacted its log. */
+    static boolean isPollDue(LeaderStep step, Progress p) {
+        boolean waits =
+                p.replica().equals(step.localReplica())
+                        ? isHigh(step)
+                        : lacksRoom(step.replication().log(), p, false);
+        return waits
+                && !isStuck(p)
+                && p.inFlight().isEmpty()
+                && step.now() - p.sentAtMillis() >= step.settings().heartbeatMillis() / POLLS;
+    }
+
+    /** Why another node should lead: only this one's snapshots fail, and that stops the writes. */
+    static Optional<String> reasonToHandOver(LeaderStep step) {
+        Replication r = step.replication();
+        if (!of(step).failing() || r.hasUncommitted()) return Optional.empty();
+        if (!lacksRoom(r.log(), local(step), false)) return Optional.empty();
+        Set<ReplicaId> able = new TreeSet<>();
+        for (Progress p : r.progress().values()) {
+            boolean upToDate = p.open() && !p.match().isBefore(r.commitIndex());
+            if (upToDate && isResponsiveVoter(step, p) && !isStuck(p)) able.add(p.replica());
+        }
+        if (!step.members().quorum().isMetBy(able)) return Optional.empty();
+        return Optional.of(
+                "the snapshots of " + step.localReplica() + " fail, and its log is full");
+    }
+}

@@ -1,0 +1,114 @@
+package io.ringfence.protocol.simulation;
+
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Each node has a limit for its log, of a few dozen entries. In the healed group, clients then
+ * write as fast as they can while snapshots fail, or while a snapshot is transferred slowly.
+ */
+final class SimLogLimits implements SimFeature {
+    private static final int BYTES_MIN = 2_000;
+    private static final int BYTES_MAX = 4_000;
+
+    /** Enough entries to pass any bound of {@link LogLedger}. */
+    private static final int MANY_ENTRIES = 160;
+
+    /** Clients fill a log while one snapshot arrives at this pace. */
+    private static final int SLOW_CHUNK_STEPS = 25;
+
+    private final Simulation run;
+    private final SplittableRandom chance;
+    private final boolean active;
+    private boolean flooding;
+
+    SimLogLimits(Simulation run) {
+        this.run = run;
+        this.chance = run.draws().of("log limits");
+        this.active = run.draws().has("log limits", 50) && run.settings().takesSnapshots();
+    }
+
+    @Override
+    public void beforeStart() {
+        if (!active) return;
+        for (SimNode n : run.nodes()) {
+            run.limitLog(n, chance.nextInt(BYTES_MIN, BYTES_MAX));
+            if (chance.nextInt(4) == 0) run.hideLogLimit(n);
+        }
+    }
+
+    @Override
+    public void onFaultyStep() {
+        if (!active || chance.nextInt(150) != 0) return;
+        SimNode n = any(run.nodes());
+        run.failSnapshots(n, !n.snapshotsFail);
+    }
+
+    @Override
+    public void heal(List<SimNode> nodes) {
+        for (SimNode n : nodes) if (n.snapshotsFail) run.failSnapshots(n, false);
+    }
+
+    @Override
+    public void onStep() {
+        if (flooding) run.leader().filter(run::runs).ifPresent(run::propose);
+    }
+
+    @Override
+    public void afterHealing() {
+        if (!active) return;
+        int scenario = chance.nextInt(run.voters().size() < 3 ? 1 : 3);
+        // A new epoch forgets the transfers that failed during the faults.
+        run.leader().ifPresent(run::promote);
+        run.converge("a new epoch serves");
+        flooding = true;
+        if (scenario == 0) failAllSnapshots();
+        else if (scenario == 1) failSnapshotsOf(any(run.voters()));
+        else transferSlowly(any(run.voters().stream().filter(n -> !n.serves()).toList()));
+        flooding = false;
+        heal(run.nodes());
+        run.converge("a group whose logs were full resumes writes");
+    }
+
+    private SimNode any(List<SimNode> nodes) {
+        return nodes.get(chance.nextInt(nodes.size()));
+    }
+
+    private void failAllSnapshots() {
+        run.nodes().forEach(n -> run.failSnapshots(n, true));
+        long before = run.world().clients().fullLogs();
+        run.require(
+                "failing snapshots end in a rejection that names them",
+                run.catchUpMillis(),
+                () -> run.world().clients().fullLogs() > before);
+        run.count("logs filled");
+    }
+
+    private void failSnapshotsOf(SimNode n) {
+        run.failSnapshots(n, true);
+        requireEntries("the failing snapshots of one voter stop no writes");
+        run.count("snapshots of one voter failed");
+    }
+
+    private void requireEntries(String property) {
+        long wanted = run.world().ledger().committedEntries() + MANY_ENTRIES;
+        run.require(
+                property,
+                run.catchUpMillis(),
+                () -> run.world().ledger().committedEntries() >= wanted);
+    }
+
+    private void transferSlowly(SimNode n) {
+        run.crash(n);
+        requireEntries("a dead replica stops no writes");
+        long missed = run.world().ledger().committedEntries();
+        n.chunkMillis = SLOW_CHUNK_STEPS * run.stepMillis();
+        run.start(n);
+        run.require(
+                "a slow transfer completes under writes",
+                run.catchUpMillis(),
+                () -> n.applied > missed + MANY_ENTRIES);
+        n.chunkMillis = 0;
+        run.count("slow transfers completed");
+    }
+}

@@ -1,0 +1,270 @@
+package io.ringfence.protocol.leader;
+
+import static io.ringfence.protocol.Replicas.ENTRY_BYTES;
+import static io.ringfence.protocol.Replicas.R1;
+import static io.ringfence.protocol.Replicas.R2;
+import static io.ringfence.protocol.Replicas.R3;
+import static io.ringfence.protocol.Replicas.asVoter;
+import static io.ringfence.protocol.Replicas.snapshot;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.LogLimit;
+import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.LogRoom;
+import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** A leader keeps its own log and the replicas' within the limits that they report. */
+class LeaderLogLimitTest {
+    private static final long LIMIT = 32 * 1_024;
+    private static final int LARGE = 960;
+    private static final int SMALL = 10;
+    private static final SnapshotSettings SETTINGS =
+            new SnapshotSettings(1_000, 4_096, 0, 0, 0, 1_000_000, 2, 300);
+
+    private LeaderFixture leader = serving(SETTINGS);
+
+    /** What each replica that responds reports. */
+    private final Map<ReplicaId, Report> reports = new TreeMap<>();
+
+    private long requests;
+
+    private static LeaderFixture serving(SnapshotSettings settings) {
+        return LeaderFixture.serving("1/1", settings, List.of(R1, R2));
+    }
+
+    private Log log() {
+        return leader.replication().log();
+    }
+
+    private void limit(ReplicaId replica, long bytes, boolean failing) {
+        report(replica, Optional.empty(), new LogRoom(0, new LogLimit(bytes, failing)));
+    }
+
+    private void report(ReplicaId replica, Optional<Snapshot> snapshot, LogRoom room) {
+        if (!leader.progress(replica).open()) leader.opened(asVoter(replica), "1/1");
+        reports.put(replica, new Report(List.of(), snapshot, false, Optional.empty(), false, room));
+        respond();
+    }
+
+    /** Each replica acknowledges what it was sent. */
+    private void respond() {
+        reports.forEach(
+                (replica, report) ->
+                        leader.reported(
+                                replica, leader.progress(replica).next().value() - 1, report));
+    }
+
+    private Optional<Rejection> write(int bytes) {
+        List<LeaderAction.Reject> rejected =
+                leader.propose(++requests, bytes).actions(LeaderAction.Reject.class);
+        respond();
+        return rejected.stream().findFirst().map(LeaderAction.Reject::rejection);
+    }
+
+    private Rejection fill(int bytes) {
+        for (int i = 0; i < 200; i++) {
+            Optional<Rejection> rejection = write(bytes);
+            if (rejection.isPresent()) return rejection.get();
+        }
+        throw new AssertionError("nothing is rejected at " + log().sizeBytes() + " bytes");
+    }
+
+    private void writeLarge(int count) {
+        for (int i = 0; i < count; i++) assertThat(write(LARGE)).isEmpty();
+    }
+
+    /** Both r1 and r2 take a snapshot at the end of the log, and compact theirs. */
+    private Snapshot takeSnapshot() {
+        Snapshot taken = snapshot(log().position(log().lastId().index()));
+        LogRoom room = new LogRoom(taken.position().totalBytes(), new LogLimit(LIMIT, false));
+        report(R1, Optional.of(taken), room);
+        report(R2, Optional.of(taken), room);
+        return taken;
+    }
+
+    @Test
+    void aFullLogRejectsCommandsUntilASnapshotCompactsIt() {
+        limit(R1, LIMIT, false);
+        limit(R2, LIMIT, false);
+        Rejection rejection = fill(LARGE);
+        assertThat(rejection.full()).isFalse();
+        assertThat(rejection.reason()).contains("r1", "32 KiB", "waits for a snapshot");
+        assertThat(log().sizeBytes()).isBetween(LIMIT * 15 / 16, LIMIT);
+        takeSnapshot();
+        assertThat(write(LARGE)).isEmpty();
+    }
+
+    @Test
+    void smallCommandsHaveAReserveAndAnOperatorsSnapshotPassesEvenAfterIt() {
+        limit(R1, LIMIT, true);
+        limit(R2, LIMIT, true);
+        fill(LARGE);
+        assertThat(write(SMALL)).isEmpty();
+        Rejection rejection = fill(SMALL);
+        assertThat(rejection.full()).isTrue();
+        assertThat(rejection.reason()).contains("r1", "its snapshots fail");
+        assertThat(log().sizeBytes()).isBetween(LIMIT, LIMIT + 2 * ENTRY_BYTES);
+        assertThat(leader.mark(0).actions(LeaderAction.Accept.class)).hasSize(1);
+    }
+
+    @Test
+    void aFullFollowerGetsNoMoreEntriesAndStopsNoWrites() {
+        limit(R1, LIMIT, false);
+        limit(R2, LIMIT, false);
+        limit(R3, 4_096, true);
+        writeLarge(20);
+        assertThat(log().totalBytes(leader.progress(R3).match())).isBetween(4_096L, 5_120L);
+    }
+
+    @Test
+    void aFullFollowerThatTheQuorumNeedsIsNamedInTheRejection() {
+        limit(R1, LIMIT, false);
+        limit(R2, 4_096, true);
+        assertThat(fill(LARGE).reason()).contains("r2", "4 KiB", "its snapshots fail");
+    }
+
+    @Test
+    void aFullFollowerGetsTheEntriesThatCannotCommitWithoutIt() {
+        limit(R1, LIMIT, false);
+        limit(R2, 1_024, true);
+        fill(SMALL);
+        assertThat(leader.mark(0).sentTo(R2, Message.Append.class)).isEmpty();
+        leader.after(300);
+        respond();
+        respond();
+        assertThat(leader.commitIndex()).isEqualTo(leader.lastIndex());
+    }
+
+    @Test
+    void aLeaderHandsOverIfOnlyItsOwnSnapshotsFail() {
+        limit(R1, LIMIT, true);
+        limit(R2, LIMIT, false);
+        limit(R3, LIMIT, true);
+        fill(LARGE);
+        assertThat(leader.after(1).actions(LeaderAction.HandOver.class)).isEmpty();
+        limit(R3, LIMIT, false);
+        assertThat(leader.after(1).actions(LeaderAction.HandOver.class))
+                .singleElement()
+                .asString()
+                .contains("the snapshots of r1 fail");
+    }
+
+    @Test
+    void aLimitBelowTheSpacingOfSnapshotsIsMetByMarkers() {
+        leader = serving(SnapshotSettings.standard());
+        limit(R1, LIMIT, false);
+        limit(R2, LIMIT, false);
+        writeLarge(15);
+        assertThat(log().newestMarker(log().lastId().index())).isEqualTo(Index.ZERO);
+        writeLarge(10);
+        assertThat(log().totalBytes(log().newestMarker(log().lastId().index())))
+                .isBetween(LIMIT / 2, LIMIT / 2 + 2 * LARGE);
+    }
+
+    @Test
+    void aReplicaThatLagsIsLeftBehindBeforeItSlowsAWrite() {
+        limit(R1, LIMIT, false);
+        limit(R2, LIMIT, false);
+        leader.opened(asVoter(R3), "1/1");
+        writeLarge(16);
+        takeSnapshot();
+        assertThat(log().base().index()).isEqualTo(Index.of(1));
+        writeLarge(24);
+        assertThat(leader.progress(R3).catchUp()).isPresent();
+    }
+
+    /** r3 returns without a log, and starts to fetch a snapshot. */
+    private Snapshot startTransfer() {
+        writeLarge(1);
+        limit(R1, LIMIT, false);
+        limit(R2, LIMIT, false);
+        Snapshot offered = takeSnapshot();
+        leader.opened(asVoter(R3), "0/0");
+        fetched(offered, 0);
+        return offered;
+    }
+
+    private void fetched(Snapshot snapshot, int chunks) {
+        LeaderState s = leader.state();
+        leader.on(
+                new Response.SnapshotProgress(
+                        asVoter(R3),
+                        s.term(),
+                        s.id(),
+                        leader.progress(R3).stream(),
+                        snapshot.id(),
+                        R2,
+                        chunks,
+                        Optional.empty()));
+    }
+
+    @Test
+    void aTransferThatIsSlowerThanTheWritesSetsTheirPace() {
+        Snapshot offered = startTransfer();
+        long sizeBytes = 0;
+        for (int chunks = 0; chunks <= offered.chunks(); chunks++) {
+            fetched(offered, chunks);
+            assertThat(fill(LARGE).reason()).contains("until r3 has caught up");
+            assertThat(log().sizeBytes()).isGreaterThan(sizeBytes).isLessThan(LIMIT);
+            sizeBytes = log().sizeBytes();
+            takeSnapshot();
+            assertThat(log().base()).isEqualTo(offered.at());
+        }
+    }
+
+    @Test
+    void aReceiverThatFallsSilentIsNotWaitedFor() {
+        startTransfer();
+        fill(LARGE);
+        for (int i = 0; i < 10; i++) pass();
+        assertThat(write(LARGE)).isEmpty();
+    }
+
+    @Test
+    void aReceiverThatMakesNoProgressIsNotWaitedForAndThenRests() {
+        Snapshot offered = startTransfer();
+        fill(LARGE);
+        for (int i = 0; i < 19; i++) fetchNothing(offered);
+        assertThat(write(LARGE)).isPresent();
+        fetchNothing(offered);
+        fetched(offered, 1);
+        assertThat(write(LARGE)).isEmpty();
+    }
+
+    private void fetchNothing(Snapshot offered) {
+        pass();
+        fetched(offered, 0);
+    }
+
+    private void pass() {
+        leader.after(100);
+        respond();
+    }
+
+    @Test
+    void theRestAfterAWaitDoublesWhileTransfersFail() {
+        TransferWait first = TransferWait.NONE.fetching(0, 0, 0, 100);
+        assertThat(first.fetching(1, 0, 499, 100)).isEqualTo(first);
+        TransferWait second = first.fetching(0, 0, 500, 100);
+        assertThat(second.isActive(500)).isTrue();
+        assertThat(second.fetching(0, 0, 1_399, 100)).isEqualTo(second);
+        assertThat(second.completed(550).fetching(0, 0, 650, 100).isActive(650)).isTrue();
+    }
+
+    @Test
+    void aLeaderKeepsNoSecondReferenceToTheLogThatItAdopted() {
+        assertThat(leader.state().election().recovery()).isEmpty();
+    }
+}

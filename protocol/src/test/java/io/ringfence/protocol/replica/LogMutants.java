@@ -1,0 +1,35 @@
+package io.ringfence.protocol.replica;
+
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.SnapshotSettings;
+import io.ringfence.protocol.log.LogLimit;
+import java.util.Optional;
+
+/** The mutants of the rules that limit the logs in memory. {@link Mutant} describes each. */
+final class LogMutants {
+    static final SafetyRules LOG_UNLIMITED =
+            new SafetyRules() {
+                @Override
+                public Optional<Rejection> heedsLogLimit(Optional<Rejection> full) {
+                    return Optional.empty();
+                }
+            };
+
+    static final SafetyRules REPLICA_UNCAPPED =
+            new SafetyRules() {
+                @Override
+                boolean isBeyondCap(long logBytes, LogLimit limit) {
+                    return false;
+                }
+            };
+
+    static final SafetyRules TRANSFER_NOT_AWAITED =
+            new SafetyRules() {
+                @Override
+                public boolean awaitsTransfers(SnapshotSettings settings) {
+                    return false;
+                }
+            };
+
+    private LogMutants() {}
+}
