@@ -33,6 +33,7 @@ class CollectorsTest {
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-Xmx64m",
+                                "-Dtest.log=INFO",
                                 "-XX:TieredStopAtLevel=1"));
         words.addAll(List.of(options.split(" ", -1)));
         words.addAll(List.of("-cp", System.getProperty("java.class.path"), getClass().getName()));

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -14,21 +17,29 @@ import java.util.function.Consumer;
 
 /**
  * Turns an output stream into records that are produced on demand. Jackson cannot pause in the
- * middle of a value, so a separate thread writes, at most two records ahead. That thread exits
+ * middle of a value, so a separate thread writes, at most half a record ahead. That thread exits
  * after the last record, or when the iterator is garbage collected.
  */
 final class RecordPipe implements Iterator<byte[]> {
     static final int RECORD_BYTES = 1024 * 1024;
+
+    /**
+     * The thread hands a record over in pieces. An array of a record's size takes two adjacent
+     * regions of a small G1 heap, and a nearly full heap cannot find several such pairs.
+     */
+    private static final int PIECE_BYTES = 64 * 1024;
+
+    private static final int PIECES_AHEAD = 4;
 
     /** Enough for the 1,000 levels to which Jackson nests values, whatever -Xss says. */
     private static final long STACK_BYTES = 8L * 1024 * 1024;
 
     private static final long CHECK_INTERVAL_SECONDS = 1;
 
-    /** A record or a failure. An item with neither marks the end. */
-    private record Item(byte[] record, Throwable failure) {}
+    /** A piece or a failure. An item with neither marks the end. */
+    private record Item(byte[] piece, Throwable failure) {}
 
-    private final BlockingQueue<Item> items = new ArrayBlockingQueue<>(1);
+    private final BlockingQueue<Item> items = new ArrayBlockingQueue<>(PIECES_AHEAD);
 
     /** Null once the thread has started. */
     private Consumer<OutputStream> writing;
@@ -45,15 +56,20 @@ final class RecordPipe implements Iterator<byte[]> {
         if (next == null) next = take();
         if (next.failure() instanceof Error error) throw error;
         if (next.failure() != null) throw (RuntimeException) next.failure();
-        return next.record() != null;
+        return next.piece() != null;
     }
 
     @Override
     public byte[] next() {
         if (!hasNext()) throw new NoSuchElementException("all records are read");
-        byte[] record = next.record();
-        next = null;
-        return record;
+        List<byte[]> pieces = new ArrayList<>();
+        do {
+            pieces.add(next.piece());
+            next = null;
+        } while (pieces.size() < RECORD_BYTES / PIECE_BYTES && hasNext());
+        ByteBuffer record = ByteBuffer.allocate(pieces.stream().mapToInt(p -> p.length).sum());
+        pieces.forEach(record::put);
+        return record.array();
     }
 
     private void start() {
@@ -79,7 +95,7 @@ final class RecordPipe implements Iterator<byte[]> {
         private final BlockingQueue<Item> items;
         private final WeakReference<RecordPipe> reader;
         private final Consumer<OutputStream> writing;
-        private final ByteArrayOutputStream record = new ByteArrayOutputStream();
+        private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
 
         Output(
                 BlockingQueue<Item> items,
@@ -94,7 +110,7 @@ final class RecordPipe implements Iterator<byte[]> {
         public void run() {
             try {
                 writing.accept(this);
-                if (record.size() > 0) handOver(new Item(record.toByteArray(), null));
+                if (piece.size() > 0) handOver(new Item(piece.toByteArray(), null));
                 handOver(new Item(null, null));
             } catch (RuntimeException | Error e) {
                 handOver(new Item(null, e));
@@ -109,14 +125,14 @@ final class RecordPipe implements Iterator<byte[]> {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             for (int done = 0; done < length; ) {
-                int part = Math.min(length - done, RECORD_BYTES - record.size());
-                record.write(bytes, offset + done, part);
+                int part = Math.min(length - done, PIECE_BYTES - piece.size());
+                piece.write(bytes, offset + done, part);
                 done += part;
-                if (record.size() < RECORD_BYTES) continue;
-                if (!handOver(new Item(record.toByteArray(), null))) {
+                if (piece.size() < PIECE_BYTES) continue;
+                if (!handOver(new Item(piece.toByteArray(), null))) {
                     throw new IOException("the snapshot was abandoned");
                 }
-                record.reset();
+                piece.reset();
             }
         }
 
