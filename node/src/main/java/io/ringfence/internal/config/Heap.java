@@ -64,10 +64,8 @@ public final class Heap {
     private volatile Collected last = new Collected(0, false);
     private volatile Collected lastComplete = last;
 
-    /**
-     * Each collector's count after the last request. Notifications arrive late on a busy machine.
-     */
-    private volatile Map<String, Long> outdated = Map.of();
+    /** Each collector's count after the last request. */
+    private volatile Map<String, Long> measuredUpTo = Map.of();
 
     private Heap() {}
 
@@ -107,11 +105,19 @@ public final class Heap {
         GarbageCollectionNotificationInfo info =
                 GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
         String name = info.getGcName();
-        if (info.getGcInfo().getId() <= outdated.getOrDefault(name, 0L)) return;
+        if (isOutdated(name, info.getGcInfo().getId())) return;
         long bytes = left(info.getGcInfo());
         boolean partial = YOUNG.matcher(name).matches() || CONCURRENT.matcher(name).matches();
         Collected collected = noted(new Collected(bytes, !partial));
         for (Consumer<Collected> listener : listeners) listener.accept(collected);
+    }
+
+    /** Notifications arrive late on a busy machine, and an old figure would hide recent growth. */
+    private boolean isOutdated(String collector, long number) {
+        return number <= measuredUpTo.getOrDefault(collector, 0L)
+                || collectors.stream()
+                        .filter(each -> each.getName().equals(collector))
+                        .anyMatch(each -> each.getCollectionCount() > number);
     }
 
     /** Requests a full collection, and blocks until it has ended. The JVM may do less. */
@@ -123,7 +129,7 @@ public final class Heap {
         // A JVM also skips a collection while native code holds an array.
         if (fullCollections() == before) bytes = runPause();
         if (fullCollections() == before) return new Collected(usedBytes, false);
-        outdated =
+        measuredUpTo =
                 collectors.stream()
                         .collect(
                                 Collectors.toMap(

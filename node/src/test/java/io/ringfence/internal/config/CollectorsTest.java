@@ -32,7 +32,7 @@ class CollectorsTest {
                 new ArrayList<>(
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx64m",
+                                "-Xmx128m",
                                 "-Dtest.log=INFO",
                                 "-XX:TieredStopAtLevel=1"));
         words.addAll(List.of(options.split(" ", -1)));
@@ -69,12 +69,10 @@ class CollectorsTest {
         NodeHeap heap = new NodeHeap(ConfigFactory.parseString("ringfence.heap.full = 70%"));
         heap.start();
         List<byte[]> state = new ArrayList<>();
-        until(
-                () -> {
-                    for (int i = 0; i < 10; i++) state.add(new byte[PIECE_BYTES]);
-                    heap.accepted(10 * PIECE_BYTES);
-                    return heap.level().isAtLeast(HeapLevel.FULL);
-                });
+        until(() -> !add(state, heap, 54));
+        until(() -> heap.level().isAtLeast(HeapLevel.WARNING));
+        until(() -> heap.level().isAtLeast(HeapLevel.FULL) || !add(state, heap, 78));
+        until(() -> heap.level().isAtLeast(HeapLevel.FULL));
         for (int i = 0; i < state.size(); i++) if (i % 4 > 0) state.set(i, null);
         heap.freed();
         until(() -> !heap.level().isAtLeast(HeapLevel.FULL));
@@ -84,6 +82,13 @@ class CollectorsTest {
                         Thread.getAllStackTraces().keySet().stream()
                                 .noneMatch(thread -> thread.getName().equals("ringfence-heap")));
         System.out.println("stopped without a thread, after " + state.size() + " pieces");
+    }
+
+    /** False once the state has that share of the heap. The JVM itself takes less than a tenth. */
+    private static boolean add(List<byte[]> state, NodeHeap heap, int percent) {
+        for (int i = 0; i < 30; i++) state.add(new byte[PIECE_BYTES]);
+        heap.accepted(30 * PIECE_BYTES);
+        return (long) state.size() * PIECE_BYTES < Runtime.getRuntime().maxMemory() / 100 * percent;
     }
 
     /** Makes garbage meanwhile, as a node does. */
