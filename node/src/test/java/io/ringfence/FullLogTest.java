@@ -77,7 +77,7 @@ class FullLogTest {
                     Outcome<Long> outcome = node.submit(LARGE);
                     assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
                     Rejection why = ((Outcome.Rejected<Long>) outcome).rejection();
-                    assertThat(why.full()).isTrue();
+                    assertThat(why).isInstanceOf(Rejection.Overloaded.class);
                     assertThat(why.reason()).contains("r1", "1024 KiB", "its snapshots fail");
                 });
         assertThat(node.get()).isEqualTo(10);

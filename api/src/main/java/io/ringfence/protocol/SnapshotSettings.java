@@ -4,15 +4,16 @@ package io.ringfence.protocol;
  * When snapshots are taken, how much of the log is kept after compaction, and how snapshots are
  * transferred. All replicas of a group need the same positions, because digests are compared there.
  *
- * @param everyEntries a snapshot is taken at each multiple of this index; 0 for snapshots on
- *     request only
+ * @param everyEntries a snapshot is taken at each multiple of this index; 0 for snapshots only on
+ *     request, and when the log nears its limit in memory
  * @param everyBytes a snapshot is also taken whenever the total size of all entries, from the first
  *     one on, passes a multiple of this size; 0 turns that off
  * @param fingerprintEveryEntries a fingerprint is taken at each multiple of this index; 0 for none
  * @param tailEntriesMax how many entries up to the snapshot are kept in the log
  * @param tailBytesMax the size limit of that tail. All entries since the previous snapshot are kept
  *     if they fit into it
- * @param heldBytesMax bytes of the log that a leader keeps for lagging replicas
+ * @param heldBytesMax bytes of the log that a leader keeps for lagging replicas; with 0 it keeps
+ *     none during the transfer of a snapshot either
  * @param chunksInFlightMax how many chunks a replica requests at a time
  * @param retransmitMillis how long to wait for a chunk before it is requested again
  */

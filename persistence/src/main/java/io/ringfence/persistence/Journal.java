@@ -25,6 +25,11 @@ public final class Journal {
     private static final String PROPERTIES = "properties";
     private static final String INIT_SQL = "connectionInitSql";
 
+    private static final String REPLAYED_ROWS = SHARED + ".replayBatchSize";
+
+    /** A row of 512 KiB is in memory three times while it is read, which is an eighth of this. */
+    private static final long HEAP_BYTES_PER_ROW = 12 << 20;
+
     /** Settings of the pool that only writes events. */
     private static final Config WRITER =
             ConfigFactory.parseString(
@@ -66,7 +71,8 @@ public final class Journal {
      */
     public static Config configure(
             Config base, Database database, String group, ReplicaId replica) {
-        return configure(base, database).withValue(pluginId(group, replica), base.getValue(SHARED));
+        Config shared = configure(base, database);
+        return shared.withValue(pluginId(group, replica), shared.getValue(SHARED));
     }
 
     /**
@@ -86,8 +92,16 @@ public final class Journal {
                                 "password",
                                 database.password()));
         String files = database.files().map(Path::toString).orElse("");
-        return base.withValue(FILES, ConfigValueFactory.fromAnyRef(files))
+        return withinHeap(base, Runtime.getRuntime().maxMemory())
+                .withValue(FILES, ConfigValueFactory.fromAnyRef(files))
                 .withValue(POOL, login.withFallback(withSession(base.getConfig(POOL))).root());
+    }
+
+    /** Reads fewer rows at a time in a small heap, because each may hold a full append. */
+    static Config withinHeap(Config base, long heapBytes) {
+        long rowsMax = Math.max(2, heapBytes / HEAP_BYTES_PER_ROW);
+        if (base.getInt(REPLAYED_ROWS) <= rowsMax) return base;
+        return base.withValue(REPLAYED_ROWS, ConfigValueFactory.fromAnyRef(rowsMax));
     }
 
     /** Appends the session settings to the pool's own init SQL. Idempotent. */

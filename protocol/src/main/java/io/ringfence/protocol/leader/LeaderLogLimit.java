@@ -117,12 +117,12 @@ final class LeaderLogLimit {
                 ("the log of " + p.replica() + " has reached its limit of ")
                         + (p.room().limit().bytes() / KIB + " KiB");
         if (!isStuck(p)) return overloaded(step, full + ", and waits for a snapshot");
-        return Rejection.Overloaded.ofFull(
-                (full + ", because ")
-                        + (p.halted().isPresent() ? "it has halted" : "its snapshots fail")
-                        + ". The status of the group has the cause, and says what to do");
+        String cause = p.halted().isPresent() ? "it has halted" : "its snapshots fail";
+        return overloaded(
+                step, full + ", because " + cause + ". The group's status says what to do");
     }
 
+    /** Never as full, which would be final: the command may be the retry of an applied one. */
     private static Rejection overloaded(LeaderStep step, String reason) {
         return new Rejection.Overloaded(
                 step.settings().heartbeatMillis(), "overloaded: " + reason, false);

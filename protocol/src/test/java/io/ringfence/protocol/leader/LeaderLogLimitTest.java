@@ -113,7 +113,6 @@ class LeaderLogLimitTest {
         fill(LARGE);
         assertThat(write(SMALL)).isEmpty();
         Rejection rejection = fill(SMALL);
-        assertThat(rejection.full()).isTrue();
         assertThat(rejection.reason()).contains("r1", "its snapshots fail");
         assertThat(log().sizeBytes()).isBetween(LIMIT, LIMIT + 2 * ENTRY_BYTES);
         assertThat(leader.mark(0).actions(LeaderAction.Accept.class)).hasSize(1);
