@@ -217,8 +217,8 @@ public final class HostedGroup<C, R> {
     }
 
     /**
-     * Returns the readiness that {@code /health/ready} reports. Completes within 5 s, and never
-     * exceptionally.
+     * Returns the readiness of this group alone, as {@code /groups/NAME/health/ready} reports it.
+     * Completes within 5 s, and never exceptionally.
      */
     public CompletionStage<Readiness> readiness() {
         GroupHandle<C, R> here = handle.getNow(null);
@@ -238,6 +238,41 @@ public final class HostedGroup<C, R> {
                                         Readiness.not(
                                                 "the replica did not report its status: "
                                                         + failure)));
+    }
+
+    /**
+     * Returns whether all these groups are ready. With several groups, the reason names each group
+     * that is not. A group that awaits its bootstrap does not count while another is ready, so that
+     * a rolling upgrade can add it. Completes within 5 s, and never exceptionally.
+     */
+    public static CompletionStage<Readiness> readinessOf(List<HostedGroup<?, ?>> groups) {
+        if (groups.size() == 1) return groups.get(0).readiness();
+        List<CompletableFuture<GroupReadiness>> parts =
+                groups.stream().map(HostedGroup::part).toList();
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> parts.stream().map(CompletableFuture::join).toList())
+                .thenApply(GroupReadiness::combine);
+    }
+
+    private CompletableFuture<GroupReadiness> part() {
+        return readiness()
+                .thenCombine(isNew(), (own, isNew) -> new GroupReadiness(name(), own, isNew))
+                .toCompletableFuture();
+    }
+
+    /** Asks the other replicas, because a wiped replica looks like that of a new group. */
+    private CompletionStage<Boolean> isNew() {
+        GroupHandle<C, R> here = handle.getNow(null);
+        if (here == null || !(here.serving() instanceof ServingState.NotServing)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return callbacks.deliver(
+                here.cluster()
+                        .thenApply(all -> all.stream().map(ReplicaStatus::replicaRole).toList())
+                        .thenApply(GroupReadiness::isNew)
+                        .toCompletableFuture()
+                        .orTimeout(STATUS_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                        .exceptionally(failure -> false));
     }
 
     /**

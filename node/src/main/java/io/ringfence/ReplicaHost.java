@@ -223,9 +223,9 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         return main.whileLeading(name, task);
     }
 
-    /** Calls {@link HostedGroup#readiness} on the first group. */
+    /** Calls {@link HostedGroup#readinessOf} for all groups, as {@code /health/ready} does. */
     public CompletionStage<Readiness> readiness() {
-        return main.readiness();
+        return HostedGroup.readinessOf(all);
     }
 
     /** Calls {@link HostedGroup#handle} on the first group. */

@@ -19,6 +19,7 @@ import io.ringfence.http.internal.server.Guard;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.server.Site;
 import io.ringfence.http.internal.server.TlsEngines;
+import io.ringfence.http.internal.status.NodeReadinessRoutes;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
@@ -114,7 +115,8 @@ public final class HttpServer implements AutoCloseable {
      * Starts a server for an application's own groups. A group that runs the built-in state machine
      * also gets the routes for keys, leases and timestamps.
      *
-     * @param groups at least one; paths without a group name refer to the first
+     * @param groups at least one; paths without a group name refer to the first, except that
+     *     readiness covers all
      */
     public static HttpServer ofGroups(
             Config config,
@@ -148,7 +150,7 @@ public final class HttpServer implements AutoCloseable {
             all.put(group.name(), routes);
             routesOf.put(group, routes);
         }
-        Site site = new GroupPaths(all, groups.get(0).name());
+        Site site = new GroupPaths(all, NodeReadinessRoutes.of(groups), groups.get(0).name());
         return listen(config, listening, site, new Draining(operated.get(0)), metrics);
     }
 

@@ -21,7 +21,8 @@ import java.util.Map;
  * }</pre>
  *
  * <p>With several groups, prefix each path with {@code /groups/NAME/}: {@code ./ringfence status
- * --url http://127.0.0.1:8081/groups/orders}. Paths without a prefix refer to the first group.
+ * --url http://127.0.0.1:8081/groups/orders}. Paths without a prefix refer to the first group,
+ * except that {@code /health/ready} covers all groups.
  */
 public final class OperatorHttp implements AutoCloseable {
     private final HttpServer server;

@@ -10,15 +10,16 @@ import java.util.regex.Pattern;
 /**
  * Routes to one of several groups by a path prefix, as in {@code /groups/NAME/v1/status}.
  *
- * @param first the group that serves paths without a prefix
+ * @param node the routes without a prefix that concern all groups
+ * @param first the group that serves the other paths without a prefix
  */
-public record GroupPaths(Map<String, Routes> groups, String first) implements Site {
+public record GroupPaths(Map<String, Routes> groups, Routes node, String first) implements Site {
     private static final Pattern GROUP = Pattern.compile("/groups/([A-Za-z0-9_-]{1,64})(/.*)?");
 
     @Override
     public Optional<Found> at(String path) {
         Matcher named = GROUP.matcher(path);
-        if (!named.matches()) return groups.get(first).at(path);
+        if (!named.matches()) return node.at(path).or(() -> groups.get(first).at(path));
         String name = named.group(1);
         Routes routes = groups.get(name);
         if (routes == null) return Optional.empty();

@@ -9,6 +9,7 @@ import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.Term;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,9 @@ import java.util.function.Supplier;
 
 /** Status, cluster and health of a node. */
 public final class StatusRoutes {
+    /** The second path is that of Akka Management. */
+    static final List<String> READY = List.of("/health/ready", "/ready");
+
     private static final int TIMEOUT_SECONDS = 5;
 
     private final OperatedGroup<?, ?> group;
@@ -37,11 +41,10 @@ public final class StatusRoutes {
         on(routes, "/v1/status", Access.STATUS, this::status);
         on(routes, "/v1/cluster", Access.STATUS, this::cluster);
         on(routes, "/health/alive", Access.OPEN, this::alive);
-        on(routes, "/health/ready", Access.OPEN, this::ready);
+        READY.forEach(path -> on(routes, path, Access.OPEN, this::ready));
         on(routes, "/health/serving", Access.OPEN, this::serving);
-        // The paths of Akka Management.
+        // The path of Akka Management.
         on(routes, "/alive", Access.OPEN, this::alive);
-        on(routes, "/ready", Access.OPEN, this::ready);
     }
 
     private static void on(
@@ -68,7 +71,7 @@ public final class StatusRoutes {
                         .thenApply(all -> Json.response(200, StatusJson.of(all, group.serving()))));
     }
 
-    private static CompletionStage<Response> withTimeout(CompletionStage<Response> answer) {
+    static CompletionStage<Response> withTimeout(CompletionStage<Response> answer) {
         CompletableFuture<Response> first = new CompletableFuture<>();
         answer.whenComplete(
                 (response, failure) ->
@@ -101,14 +104,18 @@ public final class StatusRoutes {
     private static Response ready(ServingState.Serving serving, ReplicaStatus status) {
         Readiness readiness = Readiness.of(serving, status);
         return readiness.ready()
-                ? served(serving, status.heap().flatMap(heap -> heap.warning(status.replica())))
+                ? served(serving.epoch(), status)
                 : Problem.notServing(readiness.reason()).response();
     }
 
-    private static Response served(ServingState.Serving serving, Optional<String> warning) {
+    static Response served(Term epoch, ReplicaStatus status) {
+        return served(epoch, status.heap().flatMap(heap -> heap.warning(status.replica())));
+    }
+
+    private static Response served(Term epoch, Optional<String> warning) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("ready", true);
-        body.put("epoch", serving.epoch().value());
+        body.put("epoch", epoch.value());
         warning.ifPresent(text -> body.put("warning", text));
         return Json.response(200, body);
     }
@@ -116,7 +123,9 @@ public final class StatusRoutes {
     /** Whether this node can serve requests, if only by forwarding them. */
     private CompletionStage<Response> serving() {
         ServingState serving = group.serving();
-        if (serving instanceof ServingState.Serving s) return answer(served(s, Optional.empty()));
+        if (serving instanceof ServingState.Serving s) {
+            return answer(served(s.epoch(), Optional.empty()));
+        }
         if (serving instanceof ServingState.NotServing s) {
             return answer(Problem.notServing(s.reason()).response());
         }
