@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A host behind a real PgBouncer in session mode, which has to be on the PATH. */
+/** A host behind a real PgBouncer with the manual's settings. It and strace must be on the PATH. */
 @Tag("release")
 class PgBouncerTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -33,14 +33,12 @@ class PgBouncerTest {
             """
             [databases]
             * = host=127.0.0.1 port=%d
-            [pgbouncer]
+            %s
             listen_addr = 127.0.0.1
             listen_port = %d
             unix_socket_dir =
             auth_type = scram-sha-256
             auth_file = users
-            pool_mode = session
-            default_pool_size = 8
             """;
 
     /** A row can only be written by a session that has the node's timeout. */
@@ -62,10 +60,34 @@ class PgBouncerTest {
                 prepare(pooled);
                 add(pooled, 1);
                 add(pooled, 2);
+                assertThatClientsAreGivenUp(port);
             } finally {
                 pooler.destroyForcibly().waitFor();
                 server.stop();
             }
+        }
+    }
+
+    /**
+     * A dead machine keeps its lock until PgBouncer closes its connection. These are the options
+     * that the node sets at a server to which it connects directly.
+     */
+    private void assertThatClientsAreGivenUp(int port) throws Exception {
+        String client = "<TCP:[127.0.0.1:" + port + "->";
+        List<String> calls =
+                Files.readAllLines(root.resolve("calls")).stream()
+                        .filter(call -> call.contains(client))
+                        .toList();
+        assertThat(calls).isNotEmpty();
+        for (String call : calls) {
+            String socket = call.substring(0, call.indexOf(','));
+            assertThat(calls)
+                    .contains(
+                            socket + ", SOL_SOCKET, SO_KEEPALIVE, [1], 4) = 0",
+                            socket + ", SOL_TCP, TCP_KEEPIDLE, [5], 4) = 0",
+                            socket + ", SOL_TCP, TCP_KEEPINTVL, [2], 4) = 0",
+                            socket + ", SOL_TCP, TCP_KEEPCNT, [3], 4) = 0",
+                            socket + ", SOL_TCP, TCP_USER_TIMEOUT, [10000], 4) = 0");
         }
     }
 
@@ -101,12 +123,16 @@ class PgBouncerTest {
     private Process pooler(Database server, int port) throws IOException {
         int serverPort = URI.create(server.jdbcUrl().substring("jdbc:".length())).getPort();
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.writeString(root.resolve("ini"), SETTINGS.formatted(serverPort, port));
+        String page = Files.readString(Path.of("../docs/operate/proxies.md"));
+        String shown = page.split("```ini\n", 2)[1].split("```", 2)[0];
+        Files.writeString(root.resolve("ini"), SETTINGS.formatted(serverPort, shown, port));
         Files.writeString(
                 root.resolve("users"),
                 "\"%s\" \"%s\"\n".formatted(server.user(), server.password()));
         List<String> line = new ArrayList<>(List.of("pgbouncer", "ini"));
         if (System.getProperty("user.name").equals("root")) line.addAll(1, List.of("-u", "nobody"));
+        // With -D, the process that is started becomes PgBouncer, and strace exits with it.
+        line.addAll(0, List.of("strace", "-D", "-yy", "-e", "trace=setsockopt", "-o", "calls"));
         return new ProcessBuilder(line)
                 .directory(root.toFile())
                 .redirectError(root.resolve("log").toFile())
