@@ -2,9 +2,10 @@
 #
 #   kubectl create secret generic ringfence --from-literal=token="$(openssl rand -hex 32)"
 #   kubectl apply -f kubernetes.yaml
+#   ./rollout.sh ringfence      after each later change: applying the file replaces no pod
 #
 # A replica's id is its pod's name, so it never changes for a volume. RINGFENCE_VOTERS lists the initial voters:
-# do not change it. docs/operate/members.md explains how to scale.
+# do not change it. docs/operate/kubernetes.md explains rollouts and scaling.
 apiVersion: v1
 kind: Service
 metadata:
@@ -46,8 +47,13 @@ metadata:
 spec:
   serviceName: ringfence-nodes
   replicas: 3
-  # Start all pods at once, because the bootstrap needs all voters.
+  # Start all pods at once, because no pod is ready before the group has a quorum.
   podManagementPolicy: Parallel
+  # With Parallel, a rolling update deletes a pod while another is down, and ignores the budget. Use rollout.sh.
+  updateStrategy:
+    type: OnDelete
+    # Removes the default from an existing StatefulSet, which would otherwise reject the change.
+    rollingUpdate: null
   selector:
     matchLabels: {app: ringfence}
   template:

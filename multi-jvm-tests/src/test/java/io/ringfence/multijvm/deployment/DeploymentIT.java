@@ -109,6 +109,7 @@ class DeploymentIT {
         assertThat(nodes.at("/spec/clusterIP").asText()).isEqualTo("None");
         assertThat(nodes.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
         assertThat(set.at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
+        assertThat(set.at("/spec/updateStrategy/type").asText()).isEqualTo("OnDelete");
         assertThat(MANIFEST.pod().path("enableServiceLinks").asBoolean(true)).isFalse();
         JsonNode data = MANIFEST.container().at("/volumeMounts/0");
         assertThat(data.path("name").asText())

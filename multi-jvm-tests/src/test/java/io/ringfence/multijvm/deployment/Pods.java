@@ -115,12 +115,20 @@ final class Pods implements AutoCloseable {
         await(pod, "livenessProbe");
     }
 
-    private void await(String pod, String probe) {
+    boolean isReady(String pod) {
+        return passes(pod, "readinessProbe");
+    }
+
+    private boolean passes(String pod, String probe) {
         String path = manifest.container().at("/" + probe + "/httpGet/path").asText();
+        return status(http.get(pod), path) == 200;
+    }
+
+    private void await(String pod, String probe) {
         Await.until(
                 pod + " answers its " + probe,
                 TestCluster.FORMING,
-                () -> status(http.get(pod), path) == 200,
+                () -> passes(pod, probe),
                 () -> process(pod).lastLines(30));
     }
 
