@@ -10,6 +10,21 @@ say() {
     echo "ci: $*"
 }
 
+tools=$root/target/tools
+PATH=$PATH:$tools/usr/bin
+
+# Unpacks promtool from the system's package sources, and installs nothing. Older systems have it in prometheus.
+provide_promtool() (
+    command -v promtool >/dev/null && exit
+    mkdir -p "$tools/lists/partial" && cd "$tools" || exit
+    apt=(apt-get -q -o Dir::State::Lists="$tools/lists" -o Dir::Cache="$tools" -o APT::Sandbox::User="$(id -un)")
+    {
+        "${apt[@]}" update
+        "${apt[@]}" download promtool || "${apt[@]}" download prometheus
+        dpkg-deb --fsys-tarfile prom*.deb | tar -x ./usr/bin/promtool
+    } >log 2>&1 || say "promtool cannot be fetched (see $tools/log), so AlertRulesTest will fail" | tee -a "$summary"
+)
+
 # Their ids, one a line: what bears our mark, and what runs our jar or a database below this checkout.
 ours() {
     if [ -r /proc/self/environ ]; then

@@ -2,14 +2,12 @@ package io.ringfence.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.http.HttpGroup.Answer;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -20,14 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code /metrics} exports the metrics that the documentation and the dashboard name. */
+/** {@code /metrics} exports the metrics that the manual, the alerts and the dashboard name. */
 class MetricsHttpTest {
     private static final Path DOCS = Path.of("../docs");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `(ringfence_[a-z_]+)` \\|");
     private static final Pattern FAMILY = Pattern.compile("(?m)^# TYPE ([a-z_]+) ");
     private static final Pattern RATED = Pattern.compile("(?:rate|increase)\\((\\w+)");
-    private static final Pattern QUERIED =
-            Pattern.compile("\\b(?:ringfence|jvm|process|disk)_[a-z_]+");
 
     /** Exported only after a failover, which does not happen here. MeasuresTest covers it. */
     private static final String AFTER_A_FAILOVER = "ringfence_failover_phase_seconds";
@@ -131,20 +127,22 @@ class MetricsHttpTest {
     }
 
     @Test
-    void theDashboardQueriesOnlyExportedMetrics() throws IOException {
-        Set<String> exported = named(FAMILY, text);
-        exported.addAll(List.of(AFTER_A_FAILOVER, AFTER_A_COLLECTION));
-        JsonNode dashboard =
-                HttpGroup.JSON.readTree(DOCS.resolve("grafana/ringfence.json").toFile());
-        List<String> queries = dashboard.findValuesAsText("expr");
-        assertThat(queries).hasSizeGreaterThan(30);
-        for (String query : queries) {
-            Set<String> names =
-                    named(QUERIED, query).stream()
-                            .map(name -> familyOf(name, exported))
-                            .collect(Collectors.toSet());
-            assertThat(names).as(query).isNotEmpty().allMatch(exported::contains);
-        }
+    void theDashboardQueriesOnlyExportedMetricsAndLabels() throws IOException {
+        String later =
+                "%s{group=\"g\",phase=\"p\",replica=\"r\"} 0\n%s_sum 0\n"
+                        .formatted(AFTER_A_FAILOVER, AFTER_A_COLLECTION);
+        assertThat(PromQuery.ofDashboard())
+                .hasSizeGreaterThan(30)
+                .allSatisfy(query -> query.assertIsAnsweredBy(text + later));
+    }
+
+    /** OwnMachineHttpTest checks the alerts for timers and outboxes. */
+    @Test
+    void theAlertsQueryOnlyExportedMetricsAndLabels() throws IOException {
+        assertThat(PromQuery.ofAlerts())
+                .filteredOn(query -> !query.expression().matches("(?s).*_(timer|outbox)_.*"))
+                .hasSizeGreaterThan(10)
+                .allSatisfy(query -> query.assertIsAnsweredBy(text));
     }
 
     /** A gauge may fall, which {@code rate} would mistake for a counter reset. */
@@ -152,21 +150,16 @@ class MetricsHttpTest {
     void onlyCountersHaveRates() throws IOException {
         String queries =
                 Files.readString(DOCS.resolve("grafana/ringfence.json"))
-                        + Files.readString(DOCS.resolve("operate/monitoring.md"));
+                        + Files.readString(PromQuery.ALERTS);
         assertThat(named(RATED, queries))
                 .hasSizeGreaterThan(10)
                 .noneMatch(name -> text.contains("# TYPE " + name + " gauge"));
     }
 
-    /** A histogram is queried by its parts. */
-    private static String familyOf(String name, Set<String> exported) {
-        return exported.contains(name) ? name : name.replaceAll("_(bucket|sum|count)$", "");
-    }
-
     private static Set<String> named(Pattern pattern, String in) {
         return pattern.matcher(in)
                 .results()
-                .map(found -> found.groupCount() == 0 ? found.group() : found.group(1))
+                .map(found -> found.group(1))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 }

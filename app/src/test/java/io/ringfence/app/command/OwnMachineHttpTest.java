@@ -18,6 +18,7 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.http.OperatorHttp;
+import io.ringfence.http.PromQuery;
 import io.ringfence.http.WatchRoute;
 import io.ringfence.outbox.Outbox;
 import java.io.IOException;
@@ -186,6 +187,18 @@ class OwnMachineHttpTest {
         String manual = Files.readString(Path.of("..", "docs", "operate", "monitoring.md"));
 
         assertThat(names("# TYPE ", METERS.scrape())).hasSize(10).isEqualTo(names("`", manual));
+    }
+
+    /** An application measures its disk itself. */
+    @Test
+    void anEmbeddedNodeExportsWhatTheAlertsQuery() throws IOException {
+        write("served");
+        String scrape = METERS.scrape();
+
+        assertThat(PromQuery.ofAlerts())
+                .filteredOn(query -> !query.expression().contains("disk_"))
+                .hasSizeGreaterThan(15)
+                .allSatisfy(query -> query.assertIsAnsweredBy(scrape));
     }
 
     private static Set<String> names(String before, String text) {
