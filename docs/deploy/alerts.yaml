@@ -103,7 +103,8 @@ groups:
       - alert: RingfenceReplicaBehind
         expr: |
           max by (cluster, namespace, job, group, peer) (
-            ringfence_lag_entries > ignoring (peer) group_left () (ringfence_last_index - ringfence_last_index offset 2m)
+            ringfence_lag_entries
+              > ignoring (peer) group_left () (ringfence_last_index - ringfence_last_index offset 2m)
             and ringfence_peer_silence_seconds <= 10)
         for: 5m
         labels: {severity: ticket}
