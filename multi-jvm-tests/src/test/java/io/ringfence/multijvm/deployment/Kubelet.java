@@ -4,15 +4,20 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 
 /** Stands in for scheduler and kubelet: runs the pods as processes, and reports their probes. */
 final class Kubelet {
+    /** Each step starts kubectl, which would otherwise take the CPU from the nodes. */
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String BINDING =
             "{apiVersion: v1, kind: Binding, metadata: {name: %s}, target: {name: here}}";
@@ -35,6 +40,7 @@ final class Kubelet {
 
     /** Does what is due, and returns the names of the pods that are ready. */
     List<String> step() {
+        LockSupport.parkNanos(PERIOD.toNanos());
         JsonNode all = listed();
         List<String> ready = new ArrayList<>();
         for (JsonNode pod : all) {

@@ -28,7 +28,8 @@ public final class NodeReadinessRoutes {
                     path,
                     Access.OPEN,
                     request ->
-                            HostedGroup.readinessOf(groups).thenCompose(all -> response(all, first)));
+                            HostedGroup.readinessOf(groups)
+                                    .thenCompose(all -> response(all, first)));
         }
         return routes;
     }
