@@ -24,6 +24,7 @@ import org.pcollections.PSet;
 import org.pcollections.TreePSet;
 
 /** Groups of an application's state machines, on a node that assumes a full heap. */
+@Tag("ci")
 class FullGroupTest {
     /** A set of names. The commands are {@code +name}, {@code -name}, and a query for the size. */
     private record Names() implements EventSourced<Names.State, String, String, Integer> {
@@ -49,7 +50,6 @@ class FullGroupTest {
     }
 
     @Test
-    @Tag("ci")
     void aHostWithoutASessionDeletesInAFullGroupAndGrowsAgainWithRoom(@TempDir Path root)
             throws InterruptedException {
         String settings =
@@ -94,7 +94,6 @@ class FullGroupTest {
     }
 
     @Test
-    @Tag("ci")
     void timersAndTheCommandsOfHandlersWaitForRoom() {
         try (AlarmNode node = AlarmNode.alone(AlarmNode.disk(), "")) {
             node.write(Alarms.publish("out", "event"));
