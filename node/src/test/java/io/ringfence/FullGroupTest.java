@@ -64,8 +64,9 @@ class FullGroupTest {
                 ReplicaHost.start(Group.of("names", new Names()).withVoters("r1"), root, config)) {
             outcome(host.query("size", TIMEOUT)).orElseThrow();
             GroupHandle<String, Integer> group = host.group().toCompletableFuture().join();
-            for (String name : List.of("+a", "+b"))
+            for (String name : List.of("+a", "+b")) {
                 outcome(group.submit(name, TIMEOUT)).orElseThrow();
+            }
             assume(host.system(), group, 90, "size");
 
             assertThat(outcome(host.submit("-a", TIMEOUT)).orElseThrow()).isEqualTo(2);

@@ -27,8 +27,9 @@ class FullRegistryTest extends ServedCommands {
     }
 
     private static void fill(String... keys) {
-        for (String key : keys)
+        for (String key : keys) {
             assertThat(group().put("/v1/registry/" + key, "1").status()).isEqualTo(200);
+        }
         group().assumeHeapPercent(CRITICAL_PERCENT);
     }
 

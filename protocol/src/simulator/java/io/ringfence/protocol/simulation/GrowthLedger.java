@@ -126,8 +126,9 @@ final class GrowthLedger {
         boolean fits = fits(SimGrowth.found(entry.id()), level);
         if (c.events().isEmpty()) {
             Ledger.check(!fired && c.effects().cancelled().isEmpty(), TIMERS, "at", entry);
-            if (!fits && !c.effects().scheduled().isEmpty())
+            if (!fits && !c.effects().scheduled().isEmpty()) {
                 add("timers postponed by a full group");
+            }
         } else if (fired) {
             Ledger.check(fits, STOPS, "a timer at " + level, entry);
         }
