@@ -29,6 +29,7 @@ class StateComparisonTest {
 
     private record Pair(Object left, Object right) {}
 
+    @SuppressWarnings("UnusedVariable") // read by reflection
     private static class Base {
         Object items;
         long count;
