@@ -52,8 +52,9 @@ class FullLogTest {
     }
 
     private Long read(String replica, Long state) {
-        if (state > 0 && failing.contains(replica))
+        if (state > 0 && failing.contains(replica)) {
             throw new IllegalArgumentException("unreadable");
+        }
         return state;
     }
 

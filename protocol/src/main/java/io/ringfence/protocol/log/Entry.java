@@ -65,8 +65,9 @@ public final class Entry {
     /** Shares a small payload with the encoded form too, in an entry that stays an object. */
     void share() {
         byte[] bytes = encoded;
-        if (bytes != null && bytes.length <= COPIED_BYTES_MAX)
+        if (bytes != null && bytes.length <= COPIED_BYTES_MAX) {
             content = format.decode(bytes).content;
+        }
     }
 
     /** Null while the entry has not been encoded. */

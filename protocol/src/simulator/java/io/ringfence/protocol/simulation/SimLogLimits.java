@@ -91,7 +91,7 @@ final class SimLogLimits implements SimFeature {
     }
 
     private void requireEntries(String property) {
-        long wanted = run.world().ledger().committedEntries() + MANY_ENTRIES;
+        int wanted = run.world().ledger().committedEntries() + MANY_ENTRIES;
         run.require(
                 property,
                 run.catchUpMillis(),
