@@ -2,12 +2,15 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.http.HttpGroup;
 import io.ringfence.http.HttpListening;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
@@ -15,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +50,10 @@ class FailoverCommandsTest {
         return Files.writeString(directory.resolve(name), text).toString();
     }
 
+    private static Map<String, String> environment(String urls) {
+        return Map.of("RINGFENCE_URL", urls, "RINGFENCE_TIMEOUT", "30s");
+    }
+
     private static void succeed(Map<String, String> environment, String... line) {
         Terminal terminal = new Terminal();
         assertThat(terminal.run(environment, line)).as(line[0] + ": " + terminal.err()).isZero();
@@ -69,16 +77,58 @@ class FailoverCommandsTest {
             String urls =
                     "http://127.0.0.1:%d,http://127.0.0.1:%d"
                             .formatted(hung.getLocalPort(), group.port());
-            Map<String, String> variables =
-                    Map.of("RINGFENCE_URL", urls, "RINGFENCE_TIMEOUT", "30s");
             lines.stream()
                     .map(
                             line ->
                                     CompletableFuture.runAsync(
-                                            () -> succeed(variables, line),
+                                            () -> succeed(environment(urls), line),
                                             work -> new Thread(work).start()))
                     .toList()
                     .forEach(CompletableFuture::join);
+        }
+    }
+
+    /** If the transaction were applied twice, its second run would find no key. */
+    @Test
+    void aBatchWhoseResponseIsLostIsAppliedOnce() throws IOException {
+        group.put("/v1/registry/lost/1", "v");
+        AtomicBoolean lost = new AtomicBoolean();
+        HttpServer proxy =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        proxy.createContext("/", exchange -> forward(exchange, lost));
+        proxy.start();
+        try {
+            String urls =
+                    "http://127.0.0.1:%d,http://127.0.0.1:%d"
+                            .formatted(proxy.getAddress().getPort(), group.port());
+            Terminal terminal = new Terminal();
+            assertThat(terminal.run(environment(urls), "delete", "--prefix", "lost/"))
+                    .as(terminal.err())
+                    .isZero();
+            assertThat(terminal.out()).isEqualTo("deleted 1 key\n");
+        } finally {
+            proxy.stop(0);
+        }
+        assertThat(lost).isTrue();
+    }
+
+    /** Passes a request to the node, and drops the response to a transaction. */
+    private static void forward(HttpExchange exchange, AtomicBoolean lost) throws IOException {
+        try (exchange) {
+            var body = BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes());
+            var request = group.request(exchange.getRequestURI().toString());
+            for (String name : exchange.getRequestHeaders().keySet()) {
+                if (!name.startsWith("Ringfence-")) continue;
+                request.header(name, exchange.getRequestHeaders().getFirst(name));
+            }
+            HttpGroup.Answer answer = group.send(request.method(exchange.getRequestMethod(), body));
+            if (exchange.getRequestURI().getPath().equals("/v1/transactions")) {
+                lost.set(true);
+                return;
+            }
+            exchange.getResponseHeaders().set("Ringfence-Api", answer.header("Ringfence-Api"));
+            exchange.sendResponseHeaders(answer.status(), answer.response().body().length);
+            exchange.getResponseBody().write(answer.response().body());
         }
     }
 
@@ -90,6 +140,8 @@ class FailoverCommandsTest {
                 group.send(group.request("/v1/sessions").POST(BodyPublishers.noBody()));
         assertThat(only.status()).as(only.text()).isEqualTo(200);
         writeAndDelete(keys);
+        String session = "/v1/sessions/" + only.json().path("id").asText();
+        assertThat(group.send(group.request(session).DELETE()).status()).isEqualTo(200);
     }
 
     private static void writeAndDelete(String keys) {
