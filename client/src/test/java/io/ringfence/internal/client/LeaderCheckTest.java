@@ -13,17 +13,19 @@ class LeaderCheckTest {
             delimiter = '|',
             textBlock =
                     """
-                    /v1/registry/a/b%20c?lease=l | ''                       | registry?limit=1&prefix=a/b%20c
-                    /v1/leases/a%2Fb             | {}                       | leases?limit=1&prefix=a%2Fb
-                    /v1/leases/a/check           | {}                       | leases?limit=1&prefix=a
-                    /v1/transactions             | {"then":[{"put":"a&b"}]} | registry?limit=1&prefix=a%26b
-                    /v1/transactions             | {"if":[{"key":"a"}]}     | registry?limit=1&prefix=a
-                    /v1/transactions             | {"then":[                | registry?limit=1&prefix=
-                    /v1/leader/transfer          | {"to":"r2"}              | members
+                    registry/a/b%20c?lease=l | '' | registry?limit=1&prefix=a/b%20c
+                    leases/a%2Fb | {} | leases?limit=1&prefix=a%2Fb
+                    leases/a/check | {} | leases?limit=1&prefix=a
+                    transactions | {"then":[{"put":"a&b"}]} | registry?limit=1&prefix=a%26b
+                    transactions | {"if":[{"key":"a"}]} | registry?limit=1&prefix=a
+                    transactions | {"then":[ | registry?limit=1&prefix=
+                    leader/transfer | {"to":"r2"} | members
                     """)
     void theCheckReadsWhatTheWriterMayRead(String path, String body, String check) {
         HttpRequest write =
-                HttpRequest.get(path).as("POST").body(body.getBytes(StandardCharsets.UTF_8));
+                HttpRequest.get("/v1/" + path)
+                        .as("POST")
+                        .body(body.getBytes(StandardCharsets.UTF_8));
         assertThat(LeaderCheck.before(write).path()).isEqualTo("/v1/" + check);
     }
 }
