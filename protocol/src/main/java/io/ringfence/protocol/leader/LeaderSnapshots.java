@@ -163,7 +163,9 @@ final class LeaderSnapshots {
             return;
         }
         if (!step.replication().log().holds(offer.snapshot().at())) {
-            offer(step, p.behind(catchUp.reset(now)));
+            // Each new offer restarts the timeout of a source, so one that sent nothing is skipped.
+            boolean silent = offer.stored() == 0;
+            offer(step, p.behind(silent ? catchUp.without(offer.source()) : catchUp.reset(now)));
             return;
         }
         if (hasFailed(step, offer)) {

@@ -266,6 +266,7 @@ class LeaderSnapshotsTest {
         assertThat(leader.replication().log().base()).isEqualTo(id("1/5"));
         leader.after(1);
         assertThat(offered(leader).snapshot()).isEqualTo(at7);
+        assertThat(offered(leader).source()).as("r2 has sent no chunk").isEqualTo(R1);
     }
 
     @Test
