@@ -151,8 +151,13 @@ class ConnectionsHttpTest {
     @Test
     void busyConnectionsHaveALimitToo() throws IOException {
         String unfinished =
-                "PUT /v1/registry/slow?timeout=30s HTTP/1.1\nHost: x\nContent-Length: 9\n"
-                        + "Expect: 100-continue\n\n";
+                """
+                PUT /v1/registry/slow?timeout=30s HTTP/1.1
+                Host: x
+                Content-Length: 9
+                Expect: 100-continue
+
+                """;
         List<Client> clients = new ArrayList<>();
         try (HttpGroup group = serving()) {
             try {

@@ -88,7 +88,7 @@ public final class MemoryBudget {
             throw new ConfigException.BadValue(
                     config.getValue(SETTING).origin(),
                     SETTING,
-                    "must be a part of the heap, such as 20% or 100 MiB");
+                    "must be a part of the heap, such as 100 MiB or 20%");
         }
         return bytes;
     }

@@ -91,7 +91,7 @@ public final class EffectsMetrics {
     }
 
     private void removeExcept(Set<String> waiting, Set<String> handled) {
-        for (String outbox : meters.keySet()) {
+        for (String outbox : List.copyOf(meters.keySet())) {
             if (waiting.contains(outbox) || handled.contains(outbox)) continue;
             OutboxMeters unused = meters.remove(outbox);
             unused.gauges().forEach(meterFactory::remove);

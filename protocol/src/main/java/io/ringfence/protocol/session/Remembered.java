@@ -18,7 +18,9 @@ public sealed interface Remembered {
     /** The result that a session stores for a decision. */
     public static Remembered of(EntryId at, Content.Decided decided) {
         if (decided.refusal().isPresent()) return new Failed(decided.refusal().get());
-        return new Kept(at, decided.reply());
+        if (decided.session().isEmpty()) return new Kept(at, decided.reply());
+        // A slice would keep the whole append in the heap for as long as the session lives.
+        return new Kept(at, Payload.wrap(decided.reply().toByteArray()));
     }
 
     /** An upper bound on the memory that the result takes, equal on every replica. */

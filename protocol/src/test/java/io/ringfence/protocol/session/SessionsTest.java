@@ -9,9 +9,11 @@ import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.session.Sessions.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -249,5 +251,17 @@ class SessionsTest {
         Session one = sessions.open(S, 0, LIMITS, false).after().all().get(0);
         assertThatThrownBy(() -> Sessions.of(List.of(one, one)))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aRememberedReplyDoesNotHoldTheAppendThatCarriedIt() {
+        byte[] append = {1, 2, 3};
+        EntryId at = EntryId.of(1, 2);
+        Optional<InSession> command = Optional.of(new InSession(EntryId.of(1, 1), 1, 1));
+        Payload reply = Payload.slice(append, 1, 1);
+        Remembered kept =
+                Remembered.of(at, new Content.Decided(List.of(), reply, Optional.empty(), command));
+        append[1] = 0;
+        assertThat(kept).isEqualTo(new Remembered.Kept(at, Payload.wrap(new byte[] {2})));
     }
 }

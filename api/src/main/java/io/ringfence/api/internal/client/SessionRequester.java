@@ -22,11 +22,14 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
 
     private static final long RETRY_MILLIS = 50;
 
+    /** Equal only to itself, like its stage. */
+    private record Waiting(CompletableFuture<Outcome<OpenedSession>> open, long bytes) {}
+
     private final Requester<C, R> requester;
     private final TreeSet<Long> outstanding = new TreeSet<>();
 
     /** The commands that wait for the session to open, in order. */
-    private final Set<CompletableFuture<Outcome<OpenedSession>>> waiting = new LinkedHashSet<>();
+    private final Set<Waiting> waiting = new LinkedHashSet<>();
 
     private final long waitingBytesMax;
     private long waitingBytes;
@@ -64,8 +67,7 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     private CompletableFuture<Outcome<OpenedSession>> awaitOpen(C command) {
         CompletableFuture<Outcome<OpenedSession>> started = opening();
         if (started.isDone()) return started;
-        long bytes = requester.waitingBytes(command);
-        CompletableFuture<Outcome<OpenedSession>> open = new CompletableFuture<>();
+        Waiting one = new Waiting(new CompletableFuture<>(), requester.waitingBytes(command));
         synchronized (this) {
             if (started.isDone()) return started;
             if (waitingBytes >= waitingBytesMax) {
@@ -73,24 +75,24 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                         WaitingBytes.overloaded(
                                 "commands", waiting.size(), waitingBytes, RETRY_MILLIS));
             }
-            waiting.add(open);
-            waitingBytes += bytes;
+            waiting.add(one);
+            waitingBytes += one.bytes();
         }
-        open.thenRun(() -> forget(open, bytes));
-        return open;
+        one.open().thenRun(() -> forget(one));
+        return one.open();
     }
 
-    private synchronized void forget(CompletableFuture<Outcome<OpenedSession>> open, long bytes) {
-        waiting.remove(open);
-        waitingBytes -= bytes;
+    private synchronized void forget(Waiting one) {
+        waiting.remove(one);
+        waitingBytes -= one.bytes();
     }
 
     private void release(Outcome<OpenedSession> outcome) {
-        List<CompletableFuture<Outcome<OpenedSession>>> all;
+        List<Waiting> all;
         synchronized (this) {
             all = List.copyOf(waiting);
         }
-        all.forEach(open -> open.complete(outcome));
+        all.forEach(one -> one.open().complete(outcome));
     }
 
     @Override
