@@ -23,8 +23,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.pcollections.PMap;
@@ -131,19 +133,22 @@ public final class BusyGroups {
                                     throw new IOException("the partner is down");
                                 }));
             }
-            Executors.newSingleThreadScheduledExecutor()
-                    .scheduleWithFixedDelay(
-                            () -> all.forEach(BusyGroups::write),
-                            0,
-                            Long.parseLong(arguments[2]),
-                            TimeUnit.MILLISECONDS);
+            ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
+            writer.scheduleWithFixedDelay(
+                    () -> all.forEach(BusyGroups::write),
+                    0,
+                    Long.parseLong(arguments[2]),
+                    TimeUnit.MILLISECONDS);
             answer(all);
+            writer.shutdownNow();
         }
     }
 
     /** Does not wait for outcomes, like clients that do not know of each other. */
     private void write() {
         for (Kind kind : List.of(Kind.PLAIN, Kind.PUBLISH, Kind.TIMER, Kind.DISTANT_TIMERS)) {
+            // Deciding on what is rejected anyway would take most of the CPU time.
+            if (refused.contains(kind) && ThreadLocalRandom.current().nextInt(20) > 0) continue;
             byte[] text = new byte[NOTE_BYTES / 2];
             ThreadLocalRandom.current().nextBytes(text);
             String key = "k" + ThreadLocalRandom.current().nextInt(KEYS);
@@ -168,25 +173,25 @@ public final class BusyGroups {
                 Runtime runtime = Runtime.getRuntime();
                 said.add(Long.toString(runtime.totalMemory() - runtime.freeMemory()));
             } else {
-                all.forEach(each -> said.add(each.describe()));
+                all.stream()
+                        .map(BusyGroups::describe)
+                        .toList()
+                        .forEach(one -> said.add(one.join()));
             }
             System.out.println(said);
         }
     }
 
-    private String describe() {
-        Outcome<String> read =
-                group.handle()
-                        .thenCompose(
-                                h ->
-                                        h.query(
-                                                new Note(Kind.READ, "", ""),
-                                                Consistency.LOCAL,
-                                                Duration.ofSeconds(1)))
-                        .toCompletableFuture()
-                        .join();
-        return (read instanceof Outcome.Done<String> done ? done.result() : "0:0")
-                + (":" + refused.contains(Kind.PUBLISH))
-                + (":" + refused.contains(Kind.DISTANT_TIMERS));
+    private CompletableFuture<String> describe() {
+        Note read = new Note(Kind.READ, "", "");
+        String limits =
+                ":" + refused.contains(Kind.PUBLISH) + ":" + refused.contains(Kind.DISTANT_TIMERS);
+        return group.handle()
+                .thenCompose(
+                        handle -> handle.query(read, Consistency.LOCAL, WITHIN.multipliedBy(4)))
+                .thenApply(
+                        outcome -> outcome instanceof Outcome.Done<String> o ? o.result() : "0:0")
+                .thenApply(counts -> counts + limits)
+                .toCompletableFuture();
     }
 }

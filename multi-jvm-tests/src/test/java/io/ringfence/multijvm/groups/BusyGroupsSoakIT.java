@@ -38,6 +38,12 @@ class BusyGroupsSoakIT {
     private static final long PAUSE_MILLIS = 100;
     private static final long MIB = 1 << 20;
 
+    /** Where a node would start to give memory back. */
+    private static final long HEAP_BYTES_MAX = 300 * MIB;
+
+    /** PostgreSQL grows its log up to max_wal_size, and beyond that during a checkpoint. */
+    private static final long WAL_BYTES_MAX = (256 + 64) * MIB;
+
     private final List<Node> places =
             Stream.of("r1", "r2", "r3").map(replica -> new Node(replica, DIRECTORY)).toList();
     private final List<ManyGroupsNode> nodes =
@@ -46,7 +52,8 @@ class BusyGroupsSoakIT {
     /** One group as a node reports it. */
     private record Seen(long written, long fired, boolean outboxFull, boolean timersFull) {}
 
-    private record Sample(long heapBytes, long diskBytes, List<Seen> groups) {}
+    /** The data directory consists of the data and of PostgreSQL's write-ahead log. */
+    private record Sample(long heapBytes, long dataBytes, long walBytes, List<Seen> groups) {}
 
     @BeforeEach
     @AfterEach
@@ -67,7 +74,9 @@ class BusyGroupsSoakIT {
         paused.place().process().send(Signal.STOP);
         List<List<Sample>> curves = List.of(new ArrayList<>(), new ArrayList<>());
         long begunNanos = System.nanoTime();
-        Report.line("second | node | live heap MiB | data directory MiB | writes applied");
+        Report.line(
+                "second | node | live heap MiB | data directory MiB | of that WAL | writes"
+                    + " applied");
         for (int i = 1; i <= SAMPLES; i++) {
             Duration due = PAUSED.multipliedBy(i).dividedBy(SAMPLES);
             Duration left = due.minusNanos(System.nanoTime() - begunNanos);
@@ -90,13 +99,15 @@ class BusyGroupsSoakIT {
         List<Seen> last = curve.get(SAMPLES - 1).groups();
         assertThat(hasWritten(last, before, 1)).as("every group still takes writes").isTrue();
         assertThat(last).allMatch(g -> g.fired() > 0 && g.outboxFull() && g.timersFull());
+        assertThat(most(curve, Sample::heapBytes)).as("live heap").isLessThan(HEAP_BYTES_MAX);
+        assertThat(most(curve, Sample::walBytes)).as("WAL").isLessThan(WAL_BYTES_MAX);
+        // Both rise and fall with the logs, and a sample may miss a peak.
         assertThat(most(end, Sample::heapBytes))
                 .as("live heap")
-                .isLessThan(256 * MIB)
-                .isLessThan(most(middle, Sample::heapBytes) * 115 / 100);
-        assertThat(most(end, Sample::diskBytes))
-                .as("data directory")
-                .isLessThan(most(middle, Sample::diskBytes) * 115 / 100);
+                .isLessThan(most(middle, Sample::heapBytes) * 5 / 4);
+        assertThat(most(end, Sample::dataBytes))
+                .as("data")
+                .isLessThan(most(middle, Sample::dataBytes) * 5 / 4);
     }
 
     private static long most(List<Sample> samples, ToLongFunction<Sample> figure) {
@@ -111,13 +122,15 @@ class BusyGroupsSoakIT {
     private Sample sample(ManyGroupsNode node, Duration at) {
         long heapBytes = Long.parseLong(words(node, "heap").get(0));
         long diskBytes = bytes(node.place().dataDirectory().toFile());
-        Sample sample = new Sample(heapBytes, diskBytes, groups(node));
+        long walBytes = bytes(node.place().dataDirectory().resolve("postgres/pg_wal").toFile());
+        Sample sample = new Sample(heapBytes, diskBytes - walBytes, walBytes, groups(node));
         Report.line(
-                "%4d | %s | %4d | %5d | %7d",
+                "%4d | %s | %4d | %5d | %4d | %7d",
                 at.toSeconds(),
                 node.place().replica(),
                 heapBytes / MIB,
                 diskBytes / MIB,
+                walBytes / MIB,
                 sample.groups().stream().mapToLong(Seen::written).sum());
         return sample;
     }
