@@ -49,7 +49,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: >-
-            The heap of {{ $labels.instance }} is full, so its groups may reject writes. Delete data, or restart the
+            The heap of {{ $labels.instance }} is full, so its groups reject new data. Delete data, or restart the
             nodes one at a time with a larger heap.
           manual: docs/operate/memory.md#what-a-full-group-accepts
 
