@@ -57,6 +57,14 @@ class FullHeapIT {
         }
     }
 
+    @Test
+    void aSoleVoterWithTheParallelCollector() {
+        ClusterPlan plan = plan(ClusterPlan.one("full-parallel"), "-XX:+UseParallelGC");
+        try (TestCluster cluster = TestCluster.prepare(plan)) {
+            new Story(cluster, new RegistryStore(cluster)).run();
+        }
+    }
+
     private static final class Story {
         private final TestCluster cluster;
         private final FilledStore store;
@@ -164,11 +172,12 @@ class FullHeapIT {
         }
 
         private static Answer<JsonNode> get(Node node, String target) {
-            return node.client().within(WITHIN).raw("GET", target, new byte[0]);
+            return node.client().within(RegistryStore.WITHIN).raw("GET", target, new byte[0]);
         }
 
         private static double gauge(Node node, String name) {
-            return new Metrics(node.client().within(WITHIN).metrics().done()).value(name);
+            return new Metrics(node.client().within(RegistryStore.WITHIN).metrics().done())
+                    .value(name);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.TestCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,9 @@ import java.util.stream.IntStream;
 final class RegistryStore implements FilledStore {
     private static final int INSUFFICIENT_STORAGE = 507;
 
+    /** The longest timeout that a request may have. */
+    static final Duration WITHIN = Duration.ofSeconds(30);
+
     private final TestCluster cluster;
     private JsonNode token;
 
@@ -27,7 +31,7 @@ final class RegistryStore implements FilledStore {
     }
 
     private NodeClient client() {
-        return cluster.node("r1").client().within(TestCluster.FAILOVER);
+        return cluster.node("r1").client().within(WITHIN);
     }
 
     private JsonNode send(String method, String target, String json) {

@@ -28,8 +28,12 @@ final class HeapMeasure {
     /** Frequent requests would keep G1 from the mixed collections that follow its cycle. */
     private static final long IGNORED_INTERVAL_MILLIS = 600_000;
 
+    /** The first measurement after a delete may come before the delete is applied. */
+    private static final int FOLLOW_UPS = 2;
+
     private static final long SHORT_PAUSE_MILLIS = 250;
     private static final long FULL_INTERVAL_MILLIS = 2_000;
+    private static final long FOLLOW_UP_MILLIS = 10_000;
     private static final long QUIET_INTERVAL_MILLIS = 60_000;
 
     private final HeapMarks marks;
@@ -50,7 +54,9 @@ final class HeapMeasure {
     /** When the time that past collections took is earned back. */
     private long paidAtMillis;
 
-    private boolean changed;
+    /** How many measurements should follow soon, because the node's data has changed. */
+    private int followUps;
+
     private boolean required;
     private boolean ignored;
 
@@ -69,14 +75,14 @@ final class HeapMeasure {
     /** The node has appended entries of that size, or has compacted its log if it is 0. */
     void accepted(long bytes, long nowMillis) {
         acceptedBytes += bytes;
-        changed = true;
+        followUps = FOLLOW_UPS;
         suspect(nowMillis);
     }
 
     /** How many more bytes the node can accept before {@link #dueAtMillis} may change. */
     long slackBytes() {
         if (ignored) return NEVER;
-        if (level.isAtLeast(HeapLevel.FULL) && !changed) return 0;
+        if (level.isAtLeast(HeapLevel.FULL) && followUps < FOLLOW_UPS) return 0;
         long suspected = suspectedBytes();
         long mark = marks.nextBytes(level);
         if (suspected > mark) mark = Math.max(mark, marks.fullBytes());
@@ -104,7 +110,7 @@ final class HeapMeasure {
         exactBytes = bytes;
         acceptedBytes = 0;
         measuredAtMillis = nowMillis;
-        changed = false;
+        followUps = Math.max(0, followUps - 1);
         required = false;
         settle(bytes);
         suspect(nowMillis);
@@ -120,7 +126,6 @@ final class HeapMeasure {
         if (ignored) collectedPartly(result.leftBytes(), nowMillis);
         else collectedFully(result.leftBytes(), nowMillis);
         measuredAtMillis = nowMillis;
-        changed = false;
         required = false;
         pauseMillis = tookMillis;
         if (before.isAtLeast(level)) {
@@ -158,8 +163,9 @@ final class HeapMeasure {
     /** Without writes no collection would show that there is room again. */
     private long repeatAtMillis() {
         if (level == HeapLevel.ROOM) return NEVER;
-        if (level.isAtLeast(HeapLevel.FULL) && changed) {
-            return measuredAtMillis + FULL_INTERVAL_MILLIS;
+        if (level.isAtLeast(HeapLevel.FULL) && followUps > 0) {
+            boolean first = followUps == FOLLOW_UPS;
+            return measuredAtMillis + (first ? FULL_INTERVAL_MILLIS : FOLLOW_UP_MILLIS);
         }
         int divisor = level.isAtLeast(HeapLevel.FULL) ? 2 * TIME_DIVISOR : 10 * TIME_DIVISOR;
         return measuredAtMillis + Math.max(QUIET_INTERVAL_MILLIS, divisor * pauseMillis);

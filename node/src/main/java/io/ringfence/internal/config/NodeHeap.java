@@ -163,17 +163,25 @@ public final class NodeHeap implements Extension {
                 return;
             }
             before = level();
+            acceptedBytes.set(0);
         }
         long begunMillis = nowMillis();
-        Heap.Collected result = heap.collect();
-        synchronized (this) {
-            collecting = false;
-            if (stopped) return;
-            acceptedBytes.set(0);
-            if (!result.complete()) log.ignored();
-            measure.requested(before, result, nowMillis() - begunMillis, nowMillis());
-            publish();
+        Heap.Collected result = new Heap.Collected(heap.leftBytes(), false);
+        try {
+            result = heap.collect();
+        } finally {
+            // A leader may be waiting for the result, also if this thread ran out of memory.
+            onRequested(before, result, nowMillis() - begunMillis);
         }
+    }
+
+    private synchronized void onRequested(
+            HeapLevel before, Heap.Collected result, long tookMillis) {
+        collecting = false;
+        if (stopped) return;
+        if (!result.complete()) log.ignored();
+        measure.requested(before, result, tookMillis, nowMillis());
+        publish();
     }
 
     private long nowMillis() {

@@ -134,6 +134,12 @@ class HeapMeasureTest {
         assertThat(measure.slackBytes()).isZero();
         measure.accepted(0, now);
         assertThat(measure.dueAtMillis()).isEqualTo(now + 2_000);
+        now += 2_000;
+        live(72);
+        assertThat(measure.dueAtMillis()).isEqualTo(now + 10_000);
+        now += 10_000;
+        live(72);
+        assertThat(measure.dueAtMillis()).isEqualTo(now + 60_000);
     }
 
     @Test
