@@ -10,8 +10,11 @@ interface FilledStore {
     /** Called once, while the group is empty. */
     default void begin() {}
 
-    /** Writes those keys. Returns the reason if the group is full, and fails on other outcomes. */
-    Optional<String> put(int firstKey, int count, int bytes);
+    /** The first rejection among some writes; {@code full} is false if the group is only busy. */
+    record Refusal(boolean full, String reason) {}
+
+    /** Writes those keys. Fails on an outcome that is neither done nor overloaded. */
+    Optional<Refusal> put(int firstKey, int count, int bytes);
 
     void assertHas(int firstKey, int count, int bytes);
 

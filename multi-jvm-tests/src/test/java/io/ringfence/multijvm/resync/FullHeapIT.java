@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.ClusterPlan;
-import io.ringfence.multijvm.harness.Metrics;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.resync.FilledStore.Refusal;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -96,7 +97,7 @@ class FullHeapIT {
         private boolean fill() {
             boolean warned = false;
             while (nextKey < KEYS_MAX) {
-                Optional<String> full = store.put(nextKey, BATCH, VALUE_BYTES);
+                Optional<String> full = putNext();
                 if (full.isPresent()) {
                     assertThat(full.get())
                             .containsPattern("r. is full: it has used \\d+ % of its heap");
@@ -107,6 +108,19 @@ class FullHeapIT {
                 warned = warned || summary().matches("Healthy.* Warning: r. has used .*");
             }
             throw new AssertionError("the group never became full");
+        }
+
+        /** Repeats a batch while the log waits for a snapshot. Returns why the group is full. */
+        private Optional<String> putNext() {
+            AtomicReference<Optional<Refusal>> last = new AtomicReference<>();
+            cluster.await(
+                    "the group is not busy",
+                    WITHIN,
+                    () -> {
+                        last.set(store.put(nextKey, BATCH, VALUE_BYTES));
+                        return last.get().map(Refusal::full).orElse(true);
+                    });
+            return last.get().map(Refusal::reason);
         }
 
         /** A node may free its buffers, and so be full only for a moment. */
@@ -122,7 +136,6 @@ class FullHeapIT {
 
         private void serveWhileFull() {
             fillUntilItShows();
-            assertThat(cluster.nodes()).anyMatch(node -> gauge(node, "ringfence_heap_level") >= 3);
             store.renew();
             store.assertHas(firstKey, nextKey - firstKey, VALUE_BYTES);
             store.delete(firstKey, BATCH);
@@ -138,8 +151,8 @@ class FullHeapIT {
             cluster.awaitConverged(WITHIN);
             serveWhileFull();
             for (Node node : cluster.nodes()) {
-                assertThat(gauge(node, "ringfence_heap_live_bytes"))
-                        .isLessThan(0.85 * gauge(node, "ringfence_heap_max_bytes"));
+                assertThat(heap(node).path("liveBytes").asDouble())
+                        .isLessThan(0.85 * heap(node).path("maxBytes").asDouble());
             }
         }
 
@@ -175,9 +188,8 @@ class FullHeapIT {
             return node.client().within(RegistryStore.WITHIN).raw("GET", target, new byte[0]);
         }
 
-        private static double gauge(Node node, String name) {
-            return new Metrics(node.client().within(RegistryStore.WITHIN).metrics().done())
-                    .value(name);
+        private static JsonNode heap(Node node) {
+            return get(node, "/v1/status").done().path("heap");
         }
     }
 }

@@ -47,10 +47,10 @@ final class NotesStore implements FilledStore {
     }
 
     @Override
-    public Optional<String> put(int firstKey, int count, int bytes) {
+    public Optional<Refusal> put(int firstKey, int count, int bytes) {
         Optional<String> failure = ask("put", firstKey, count, bytes);
-        failure.ifPresent(outcome -> assertThat(outcome).contains("full=true"));
-        return failure;
+        failure.ifPresent(outcome -> assertThat(outcome).contains("Overloaded"));
+        return failure.map(outcome -> new Refusal(outcome.contains("full=true"), outcome));
     }
 
     @Override

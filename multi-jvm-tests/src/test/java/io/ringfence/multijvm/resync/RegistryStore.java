@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 
 /** The registry over HTTP, with one lease. */
 final class RegistryStore implements FilledStore {
+    private static final int TOO_MANY = 429;
     private static final int INSUFFICIENT_STORAGE = 507;
 
     /** The longest timeout that a request may have. */
@@ -36,7 +37,7 @@ final class RegistryStore implements FilledStore {
 
     private JsonNode send(String method, String target, String json) {
         return client().raw(
-                        "POST", target, json.getBytes(UTF_8), "Content-Type", "application/json")
+                        method, target, json.getBytes(UTF_8), "Content-Type", "application/json")
                 .done();
     }
 
@@ -60,19 +61,20 @@ final class RegistryStore implements FilledStore {
     }
 
     @Override
-    public Optional<String> put(int firstKey, int count, int bytes) {
+    public Optional<Refusal> put(int firstKey, int count, int bytes) {
         List<CompletableFuture<Answer<Written>>> sent =
                 IntStream.range(firstKey, firstKey + count)
                         .mapToObj(key -> client().putLater("k" + key, Notes.text(key, bytes)))
                         .toList();
-        Optional<String> full = Optional.empty();
+        Optional<Refusal> first = Optional.empty();
         for (CompletableFuture<Answer<Written>> each : sent) {
             Answer<Written> answer = each.join();
-            if (answer.isRejected(INSUFFICIENT_STORAGE))
-                full = Optional.of(answer.rejected().detail());
-            else answer.done();
+            boolean full = answer.isRejected(INSUFFICIENT_STORAGE);
+            if (!full && !answer.isRejected(TOO_MANY)) answer.done();
+            else if (first.isEmpty())
+                first = Optional.of(new Refusal(full, answer.rejected().detail()));
         }
-        return full;
+        return first;
     }
 
     @Override
