@@ -101,7 +101,6 @@ class FullHeapIT {
                 if (full.isPresent()) {
                     assertThat(full.get())
                             .containsPattern("r. is full: it has used \\d+ % of its heap");
-                    Report.line("Full heap: %d MB of values, %s", nextKey / 100, full.get());
                     return warned;
                 }
                 nextKey += BATCH;
@@ -136,6 +135,7 @@ class FullHeapIT {
 
         private void serveWhileFull() {
             fillUntilItShows();
+            Report.line("Full heap: %d MB of values. %s", nextKey / 100, summary());
             store.renew();
             store.assertHas(firstKey, nextKey - firstKey, VALUE_BYTES);
             store.delete(firstKey, BATCH);

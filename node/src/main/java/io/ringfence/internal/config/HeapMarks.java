@@ -16,6 +16,7 @@ record HeapMarks(long maxBytes, long fullBytes) {
     private static final Pattern PERCENT = Pattern.compile("([0-9]{2}) ?%");
     private static final int PERCENT_MAX = 90;
     private static final int PERCENT_MIN = 10;
+    private static final int SPARE_DIVISOR = 12;
 
     /** Throws {@link ConfigException} if the setting is invalid. */
     static HeapMarks of(Config config, long maxBytes) {
@@ -68,6 +69,17 @@ record HeapMarks(long maxBytes, long fullBytes) {
     long urgentBytes(HeapLevel level) {
         if (!isOn() || level == HeapLevel.CRITICAL) return Long.MAX_VALUE;
         return aboveFull(level == HeapLevel.FULL ? 3 : 2);
+    }
+
+    /**
+     * What a task may take for a moment without making the node full. A full node has a little too,
+     * or it could not delete its old journal rows.
+     */
+    long spareBytes(long usedBytes) {
+        long freeBytes = Math.max(0, maxBytes - usedBytes);
+        if (!isOn()) return freeBytes;
+        long belowMark = bytes(HeapLevel.GIVING_BACK) - usedBytes;
+        return Math.min(freeBytes, Math.max(belowMark, maxBytes / SPARE_DIVISOR));
     }
 
     /** A node leaves a level one step below its mark, so that the level does not flap. */

@@ -76,6 +76,11 @@ public final class NodeHeap implements Extension {
         return level().isAtLeast(HeapLevel.GIVING_BACK);
     }
 
+    /** See {@link HeapMarks#spareBytes}. */
+    public long spareBytes() {
+        return marks.spareBytes(heap.leftBytes());
+    }
+
     /** Each replica reports the entries that it appends, which count until the next collection. */
     public void accepted(List<Entry> entries) {
         long bytes = 0;

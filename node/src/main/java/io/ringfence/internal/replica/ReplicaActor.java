@@ -164,7 +164,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         boolean reader = Rosters.isReader(config);
         this.removalDetector =
                 new RemovalDetector(shared, siblings.router(), Rosters.mayJoin(config), reader);
-        this.retention = storage.retention(config);
+        this.retention = storage.retention(config, NodeHeap.of(context.getSystem()));
         NodeHeap nodeHeap = NodeHeap.of(context.getSystem());
         this.heap = new HeapReports(nodeHeap);
         this.logKeeper = new LogKeeper(shared, nodeHeap, config);

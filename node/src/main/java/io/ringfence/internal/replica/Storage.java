@@ -1,7 +1,7 @@
 package io.ringfence.internal.replica;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.Heap;
+import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.Retention;
@@ -20,8 +20,8 @@ public record Storage(
         Supplier<ChunkStore> chunks,
         Ownership ownership) {
     /** Decides which journal rows to delete. */
-    Retention retention(Config config) {
+    Retention retention(Config config, NodeHeap heap) {
         return Retention.of(config, persistenceId, journalPluginId, snapshotPluginId)
-                .within(Heap.ofThisJvm()::freeBytes);
+                .within(heap::spareBytes);
     }
 }

@@ -70,6 +70,14 @@ class HeapMeasureTest {
     }
 
     @Test
+    void whatATaskMayTakeForAMomentMakesNoNodeFull() {
+        assertThat(marks("70%", 120).spareBytes(40 * MB)).isEqualTo(32 * MB);
+        assertThat(marks("70%", 120).spareBytes(72 * MB)).isEqualTo(10 * MB);
+        assertThat(marks("70%", 120).spareBytes(115 * MB)).isEqualTo(5 * MB);
+        assertThat(marks("off", 120).spareBytes(40 * MB)).isEqualTo(80 * MB);
+    }
+
+    @Test
     void withTheMarksOffNothingIsRequested() {
         measure = new HeapMeasure(marks("off", 100));
         measure.collectedPartly(99 * MB, now);
