@@ -108,6 +108,11 @@ final class LeaderLogLimit {
         return 3 * quarter - 2 * quarter / offer.snapshot().chunks() * p.transferWait().chunks();
     }
 
+    /** Such a replica cannot confirm a snapshot, and to wait for it would stop the writes. */
+    static boolean isFullAndFailing(LeaderStep step, Progress p) {
+        return p.room().limit().failing() && lacksRoom(step.replication().log(), p, false);
+    }
+
     private static boolean isStuck(Progress p) {
         return p.room().limit().failing() || p.halted().isPresent();
     }
@@ -161,8 +166,7 @@ final class LeaderLogLimit {
     /** Why another node should lead: only this one's snapshots fail, and that stops the writes. */
     static Optional<String> reasonToHandOver(LeaderStep step) {
         Replication r = step.replication();
-        if (!of(step).failing() || r.hasUncommitted()) return Optional.empty();
-        if (!lacksRoom(r.log(), local(step), false)) return Optional.empty();
+        if (!isFullAndFailing(step, local(step)) || r.hasUncommitted()) return Optional.empty();
         Set<ReplicaId> able = new TreeSet<>();
         for (Progress p : r.progress().values()) {
             boolean upToDate = p.open() && !p.match().isBefore(r.commitIndex());

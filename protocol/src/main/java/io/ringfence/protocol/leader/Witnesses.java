@@ -111,7 +111,8 @@ final class Witnesses {
         }
         return rules.acknowledgementCounts(p.standing().get(), step.members())
                 && p.catchUp().isEmpty()
-                && p.halted().isEmpty();
+                && p.halted().isEmpty()
+                && !LeaderLogLimit.isFullAndFailing(step, p);
     }
 
     /** The replicas that a quorum of independent witnesses contradicts. */

@@ -174,6 +174,11 @@ final class DivergenceLedger {
             boolean present = s.present().isEmpty() || s.present().contains(p.replica());
             boolean responds = present && now - p.heardAtMillis() < intervalMillis;
             if (!responds || !isVoter(r, p) || p.catchUp().isPresent()) continue;
+            // A voter whose snapshots fail until its log is full is no witness.
+            long freeBytes = p.room().freeBytes(r.log().totalBytes(r.log().lastId().index()));
+            if (p.room().limit().failing() && freeBytes <= p.room().limit().reserveBytes()) {
+                continue;
+            }
             Ledger.check(
                     wrong.contains(Life.of(p.standing().orElseThrow())),
                     "a minority's wrong state is not offered while a right voter responds",

@@ -19,6 +19,7 @@ import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.replica.SafetyRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -158,6 +159,26 @@ class LeaderLogLimitTest {
                 .singleElement()
                 .asString()
                 .contains("the snapshots of r1 fail");
+    }
+
+    @Test
+    void aVoterWhoseSnapshotsFailIsWaitedForAsAWitnessOnlyUntilItsLogIsFull() {
+        writeLarge(1);
+        limit(R1, LIMIT, false);
+        limit(R2, LIMIT, false);
+        Snapshot old = takeSnapshot();
+        report(R1, Optional.of(old), new LogRoom(0, new LogLimit(LIMIT, true)));
+        writeLarge(1);
+        Snapshot lone = snapshot(log().position(log().lastId().index()));
+        assertThat(isTrusted(lone)).isFalse();
+        fill(LARGE);
+        assertThat(isTrusted(lone)).isTrue();
+    }
+
+    private boolean isTrusted(Snapshot snapshot) {
+        report(R2, Optional.of(snapshot), new LogRoom(0, LogLimit.NONE));
+        LeaderStep step = new LeaderStep(leader.after(300).state());
+        return Witnesses.at(SafetyRules.ALL, step, snapshot.index()).trust(snapshot, true);
     }
 
     @Test
