@@ -68,6 +68,9 @@ class FullGroupTest {
                 outcome(group.submit(name, TIMEOUT)).orElseThrow();
             }
             assume(host.system(), group, 90, "size");
+            Readiness readiness = host.readiness().toCompletableFuture().join();
+            assertThat(readiness.ready()).isTrue();
+            assertThat(readiness.reason()).endsWith("r1 is full: it has used 90 % of its heap");
 
             assertThat(outcome(host.submit("-a", TIMEOUT)).orElseThrow()).isEqualTo(2);
             // More than a session may have outstanding.

@@ -98,6 +98,22 @@ class FullRegistryTest extends ServedCommands {
     }
 
     @Test
+    void theNodeStaysReadyAndSaysThatItIsFull() {
+        fill();
+        String cause = "r1 is full: it has used 90 % of its heap";
+
+        assertThat(group().get("/health/alive").status()).isEqualTo(200);
+        assertThat(group().get("/v1/cluster").json().path("health").path("summary").asText())
+                .startsWith("Degraded: " + cause);
+        assertThat(group().get("/metrics").text())
+                .contains("ringfence_heap_level{replica=\"r1\"} 4");
+        assertThat(run("health")).isZero();
+        assertThat(terminal.out()).contains(cause).doesNotContain("healthy");
+        assertThat(run("status")).isZero();
+        assertThat(terminal.out()).contains("warning: " + cause);
+    }
+
+    @Test
     void theCommandsNameTheCauseAndDelete() {
         fill("jobs/1", "jobs/2", "other");
 

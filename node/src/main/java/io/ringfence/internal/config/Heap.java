@@ -217,11 +217,6 @@ public final class Heap {
         return maxBytes;
     }
 
-    /** The bytes free after the last collection; the entire heap before the first one. */
-    public long freeBytes() {
-        return Math.max(0, maxBytes - usedBytes);
-    }
-
     /** In use after the last collection; in use now, if no collection has reported a figure. */
     public long usedBytes() {
         long collected = usedBytes;

@@ -1,0 +1,73 @@
+package io.ringfence.internal.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.protocol.Digest;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Incarnation;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.LeaderId;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Round;
+import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.StreamId;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
+import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class HeapReportsTest {
+    private final ActorTestKit kit =
+            ActorTestKit.create(ConfigFactory.parseString("ringfence.heap.full = 70%"));
+    private final NodeHeap heap = NodeHeap.of(kit.system());
+    private final HeapReports reports = new HeapReports(heap);
+
+    @AfterEach
+    void stop() {
+        kit.shutdownTestKit();
+    }
+
+    /** What r1 adds to its acknowledgement. */
+    private HeapReading told(String leader, Optional<Snapshot> restoring) {
+        Response acknowledged =
+                new Response.Appended(
+                        new Standing(
+                                ReplicaId.of("r1"), Incarnation.first("i"), Standing.Kind.VOTER),
+                        Term.of(1),
+                        new LeaderId(ReplicaId.of(leader), "a"),
+                        StreamId.NONE.next(),
+                        Index.of(1),
+                        Round.ZERO,
+                        Report.NONE);
+        return ((Response.Appended) reports.addTo(acknowledged, restoring)).heap();
+    }
+
+    private static Optional<Snapshot> snapshot(long bytes) {
+        LogPosition at = new LogPosition(EntryId.of(1, 1), 1, 1, List.of());
+        return Optional.of(new Snapshot(at, Digest.NONE, Digest.NONE, new Digest("00"), 1, bytes));
+    }
+
+    @Test
+    void aNodeSendsFiguresAboveAMarkAndMakesItsOwnLeaderWaitForALargeState() {
+        heap.assumePercent(40);
+        Optional<Snapshot> large = snapshot(heap.reading().maxBytes() / 10);
+        assertThat(told("r1", Optional.empty())).isEqualTo(HeapReading.ROOM);
+        assertThat(told("r1", snapshot(1_000))).isEqualTo(HeapReading.ROOM);
+        assertThat(told("r1", large).measuring()).isTrue();
+        assertThat(told("r2", large)).isEqualTo(HeapReading.ROOM);
+
+        heap.assumePercent(75);
+        assertThat(told("r2", Optional.empty()).level()).isEqualTo(HeapLevel.FULL);
+        assertThat(told("r2", Optional.empty()).percent()).isEqualTo(75);
+    }
+}
