@@ -70,9 +70,11 @@ final class RegistryStore implements FilledStore {
         for (CompletableFuture<Answer<Written>> each : sent) {
             Answer<Written> answer = each.join();
             boolean full = answer.isRejected(INSUFFICIENT_STORAGE);
-            if (!full && !answer.isRejected(TOO_MANY)) answer.done();
-            else if (first.isEmpty())
+            if (!full && !answer.isRejected(TOO_MANY)) {
+                answer.done();
+            } else if (first.isEmpty()) {
                 first = Optional.of(new Refusal(full, answer.rejected().detail()));
+            }
         }
         return first;
     }

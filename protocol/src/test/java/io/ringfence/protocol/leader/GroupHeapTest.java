@@ -49,8 +49,9 @@ class GroupHeapTest {
     void aRemovedMemberDoesNotCount() {
         leader.heap(R3, HeapLevel.FULL);
         leader.on(new ChangeMembers(1, MemberChange.remove("r3"), Optional.empty()));
-        for (int round = 0; round < 4; round++)
+        for (int round = 0; round < 4; round++) {
             leader.heap(R1, HeapLevel.ROOM).heap(R2, HeapLevel.ROOM).confirmed(R1).confirmed(R2);
+        }
         assertThat(leader.progress(R3).heap().reading().level()).isEqualTo(HeapLevel.FULL);
         assertThat(fullest()).isEqualTo("r1 ROOM");
     }

@@ -71,7 +71,8 @@ class StatusCommandTest {
         assertThat(
                         remarks(
                                 """
-                                {'replica': 'r1', 'heap': {'liveBytes': 54525952, 'maxBytes': 104857600,
+                                {'replica': 'r1', 'heap': {'liveBytes': 54525952,
+                                 'maxBytes': 104857600,
                                  'fullBytes': 73400320, 'warning': 'r1 has used 52 % of its heap'}}
                                 """))
                 .containsExactly(
