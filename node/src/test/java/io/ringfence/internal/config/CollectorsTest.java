@@ -28,6 +28,12 @@ class CollectorsTest {
     @ParameterizedTest
     @ValueSource(strings = {"-XX:+UseG1GC", "-XX:+UseSerialGC"})
     void aHeapWarnsFillsAndHasRoomAgain(String options) throws IOException {
+        assertThat(fillAndEmpty(options))
+                .containsSubsequence("the heap is filling up", "this node is full");
+    }
+
+    /** Returns the node's log. */
+    private String fillAndEmpty(String options) throws IOException {
         List<String> words =
                 new ArrayList<>(
                         List.of(
@@ -43,13 +49,14 @@ class CollectorsTest {
         assumeThat(output).doesNotContain("not supported", "Unrecognized VM option");
         assertThat(output)
                 .containsSubsequence(
-                        "the heap is filling up",
                         "this node is full",
                         "this node is no longer full",
                         "stopped without a thread");
         assertThat(output.contains("ignores requests")).isEqualTo(options.contains("Explicit"));
+        return output;
     }
 
+    /** Their figures may be so much higher that the node is full without a warning first. */
     @Tag("release")
     @ParameterizedTest
     @ValueSource(
@@ -62,7 +69,7 @@ class CollectorsTest {
                 "-XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent"
             })
     void alsoWithOtherCollectorsAndWithoutFullCollections(String options) throws IOException {
-        aHeapWarnsFillsAndHasRoomAgain(options);
+        fillAndEmpty(options);
     }
 
     public static void main(String[] arguments) throws InterruptedException {
