@@ -40,7 +40,7 @@ import org.pcollections.TreePMap;
 public final class BusyGroups {
     private static final Duration WITHIN = Duration.ofSeconds(5);
     private static final int KEYS = 100;
-    private static final int NOTE_BYTES = 2_000;
+    private static final int NOTE_BYTES = 8_000;
     private static final int DISTANT_TIMERS = 200;
 
     public enum Kind {

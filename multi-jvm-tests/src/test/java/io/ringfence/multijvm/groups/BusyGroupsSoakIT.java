@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Twelve groups on 512 MB with a paused follower, timers and a blocked outbox, under writes. {@code
- * -Dgroups.seconds} sets how long the follower is paused.
+ * -Dgroups.seconds} sets how long the follower is paused. A run of less than two minutes may end
+ * before the disk has levelled off.
  */
 @Tag("soak")
 class BusyGroupsSoakIT {
@@ -76,7 +77,7 @@ class BusyGroupsSoakIT {
         long begunNanos = System.nanoTime();
         Report.line(
                 "second | node | live heap MiB | data directory MiB | of that WAL | writes"
-                    + " applied");
+                        + " applied");
         for (int i = 1; i <= SAMPLES; i++) {
             Duration due = PAUSED.multipliedBy(i).dividedBy(SAMPLES);
             Duration left = due.minusNanos(System.nanoTime() - begunNanos);
