@@ -84,7 +84,9 @@ public final class BusyGroups {
 
         @Override
         public Decision<Note, String> onTimer(Notes state, Context context, String key) {
-            return Decision.persist(new Note(Kind.TIMER, key, ""), "");
+            // So that timers keep firing when the group takes no new ones.
+            Instant again = Instant.ofEpochMilli(context.timeMillis()).plusSeconds(20);
+            return Decision.schedule(key, again).persist(new Note(Kind.TIMER, key, ""), "");
         }
 
         @Override
