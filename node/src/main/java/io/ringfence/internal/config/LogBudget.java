@@ -43,9 +43,11 @@ public final class LogBudget {
         last = now;
         long shareBytes = budget.bytes(MemoryBudget.Buffer.LOG) * 100 / HEAP_PERCENT;
         if (reading.level().isAtLeast(HeapLevel.GIVING_BACK)) shareBytes /= 2;
-        // Without marks, nothing else would end the loan.
+        // Without marks, only the last condition would end the loan.
         boolean lends =
-                reading.level() == HeapLevel.ROOM && now.leftBytes() < reading.maxBytes() / 4 * 3;
+                !budget.isLowered(reading.maxBytes())
+                        && reading.level() == HeapLevel.ROOM
+                        && now.leftBytes() < reading.maxBytes() / 4 * 3;
         targetBytes = Math.max(Math.max(BYTES_MIN, shareBytes), lends ? roomBytes : 0);
         // A limit falls only as snapshots compact the log, so that writes go on meanwhile.
         long beforeBytes = limitBytes == 0 ? logBytes + targetBytes / 8 : limitBytes;

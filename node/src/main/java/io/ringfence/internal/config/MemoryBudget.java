@@ -16,6 +16,7 @@ import java.util.function.IntSupplier;
 public final class MemoryBudget {
     public static final String SETTING = "ringfence.heap.budget";
 
+    private static final int STANDARD_PERCENT = 20;
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
     private static final int STANDARD_PENDING_BYTES = LeaderSettings.standard().pendingBytesMax();
@@ -74,7 +75,7 @@ public final class MemoryBudget {
 
     /** The default budget of a node with one group. */
     public static MemoryBudget standard() {
-        return new MemoryBudget(Runtime.getRuntime().maxMemory() / 5, () -> 1);
+        return new MemoryBudget(Runtime.getRuntime().maxMemory() / 100 * STANDARD_PERCENT, () -> 1);
     }
 
     static long totalBytes(Config config, long heapBytes) {
@@ -96,6 +97,11 @@ public final class MemoryBudget {
     /** The budget of the whole node. */
     public long totalBytes() {
         return totalBytes;
+    }
+
+    /** Whether the operator has asked for less than the default, so that no log may borrow. */
+    boolean isLowered(long heapBytes) {
+        return totalBytes < heapBytes / 100 * STANDARD_PERCENT;
     }
 
     /** How many groups divide the budget. */

@@ -39,6 +39,14 @@ class LogBudgetTest {
     }
 
     @Test
+    void aLogBorrowsNothingIfTheBudgetWasLowered() {
+        LogBudget lowered = new LogBudget(new MemoryBudget(100 * MIB, () -> 1));
+        Heap.Collected last = new Heap.Collected(100 * MIB, true);
+        lowered.update(0, new HeapReading(HeapLevel.ROOM, 0, 1_000 * MIB, 700 * MIB), last, last);
+        assertThat(lowered.limitBytes()).isEqualTo(40 * MIB);
+    }
+
+    @Test
     void garbageTakesNoRoomAwayButACompleteCollectionDoes() {
         limit(0, HeapLevel.ROOM, 100, true);
         assertThat(limit(0, HeapLevel.ROOM, 490, false)).isEqualTo(400);
