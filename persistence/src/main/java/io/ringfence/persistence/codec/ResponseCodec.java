@@ -354,15 +354,20 @@ final class ResponseCodec {
         }
 
         private static LogRoom room(Proto.LogRoom p) {
-            return new LogRoom(p.getFirstBytes(), new LogLimit(p.getLimitBytes(), p.getFailing()));
+            long limitBytes = number(p.hasLimitBytes(), p.getLimitBytes(), "limit of the log");
+            return new LogRoom(
+                    number(p.hasFirstBytes(), p.getFirstBytes(), "start of the log"),
+                    new LogLimit(limitBytes, p.getFailing()));
         }
 
         private static HeapReading heap(Proto.HeapReading p) {
-            return new HeapReading(
-                    HeapLevel.of(p.getLevel()),
-                    p.getLiveBytes(),
-                    p.getMaxBytes(),
-                    p.getFullBytes());
+            HeapReading reading =
+                    new HeapReading(
+                            HeapLevel.of(number(p.hasLevel(), p.getLevel(), "level of the heap")),
+                            number(p.hasLiveBytes(), p.getLiveBytes(), "live heap"),
+                            number(p.hasMaxBytes(), p.getMaxBytes(), "size of the heap"),
+                            number(p.hasFullBytes(), p.getFullBytes(), "full mark"));
+            return reading.hasRoom() ? HeapReading.ROOM : reading;
         }
 
         Response snapshotProgress(Proto.SnapshotProgress p) {
