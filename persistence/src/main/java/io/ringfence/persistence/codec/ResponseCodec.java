@@ -353,10 +353,16 @@ final class ResponseCodec {
                     p.hasHeap() ? heap(p.getHeap()) : HeapReading.ROOM);
         }
 
+        /** Sizes are added to one another, so the largest numbers would overflow. */
+        private static long size(boolean present, long bytes, String field) {
+            if (number(present, bytes, field) <= LogLimit.NONE.bytes()) return bytes;
+            throw new IllegalArgumentException("the " + field + " is out of range: " + bytes);
+        }
+
         private static LogRoom room(Proto.LogRoom p) {
             long limitBytes = number(p.hasLimitBytes(), p.getLimitBytes(), "limit of the log");
             return new LogRoom(
-                    number(p.hasFirstBytes(), p.getFirstBytes(), "start of the log"),
+                    size(p.hasFirstBytes(), p.getFirstBytes(), "start of the log"),
                     new LogLimit(limitBytes, p.getFailing()));
         }
 
@@ -364,9 +370,9 @@ final class ResponseCodec {
             HeapReading reading =
                     new HeapReading(
                             HeapLevel.of(number(p.hasLevel(), p.getLevel(), "level of the heap")),
-                            number(p.hasLiveBytes(), p.getLiveBytes(), "live heap"),
-                            number(p.hasMaxBytes(), p.getMaxBytes(), "size of the heap"),
-                            number(p.hasFullBytes(), p.getFullBytes(), "full mark"));
+                            size(p.hasLiveBytes(), p.getLiveBytes(), "live heap"),
+                            size(p.hasMaxBytes(), p.getMaxBytes(), "size of the heap"),
+                            size(p.hasFullBytes(), p.getFullBytes(), "full mark"));
             return reading.hasRoom() ? HeapReading.ROOM : reading;
         }
 
