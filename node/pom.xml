@@ -137,6 +137,7 @@
                             <includes>
                                 <include>io/ringfence/persistence/**</include>
                                 <include>io/ringfence/TestPorts.class</include>
+                                <include>io/ringfence/TestSettings.class</include>
                             </includes>
                         </configuration>
                     </execution>

@@ -19,6 +19,7 @@ import akka.cluster.typed.Subscribe;
 import akka.event.EventStream;
 import io.ringfence.Poisoned;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.HostedGroups;
@@ -110,7 +111,10 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         this.hosted = node.hosted();
         Props sameDispatcher = DispatcherSelector.sameAsParent();
         ActorRef<RouterMessage> router =
-                context.spawn(RouterActor.create(shared), GroupNodes.ROUTER, sameDispatcher);
+                context.spawn(
+                        RouterActor.create(shared, Backlogs.of(context.getSystem())),
+                        GroupNodes.ROUTER,
+                        sameDispatcher);
         ReplicaActor.Siblings siblings = new ReplicaActor.Siblings(router, context.getSelf());
         ActorRef<ReplicaMessage> replica =
                 context.spawn(

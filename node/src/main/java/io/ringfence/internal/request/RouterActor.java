@@ -134,7 +134,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private LeaderHint<Announcement> hint =
             new LeaderHint<>(Term.ZERO, Announcement.none("no leader is known yet"));
 
-    public static Behavior<RouterMessage> create(GroupContext shared) {
+    public static Behavior<RouterMessage> create(GroupContext shared, Backlogs backlogs) {
         Set<ActorRef<ServingState>> subscribers = new LinkedHashSet<>();
         Behavior<RouterMessage> behavior =
                 Behaviors.setup(
@@ -142,7 +142,11 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                                 Behaviors.withTimers(
                                         timers ->
                                                 new RouterActor(
-                                                        context, timers, shared, subscribers)));
+                                                        context,
+                                                        timers,
+                                                        shared,
+                                                        backlogs,
+                                                        subscribers)));
         return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart());
     }
 
@@ -150,11 +154,12 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             ActorContext<RouterMessage> context,
             TimerScheduler<RouterMessage> timers,
             GroupContext shared,
+            Backlogs backlogs,
             Set<ActorRef<ServingState>> subscribers) {
         super(context);
         this.timers = timers;
         this.leaders = DeathWatch.of(context, LeaderEnded::new);
-        this.backlogs = Backlogs.of(context.getSystem());
+        this.backlogs = backlogs;
         this.subscribers = subscribers;
         context.setLoggerName(RouterActor.class);
         this.shared = shared;

@@ -110,7 +110,8 @@ class BacklogsTest {
                         new PublishedState(),
                         GroupMetrics.none(),
                         LeaderDecisions.none());
-        ActorRef<RouterMessage> router = HERE.spawn(RouterActor.create(shared));
+        ActorRef<RouterMessage> router =
+                HERE.spawn(RouterActor.create(shared, Backlogs.of(HERE.system())));
         ActorRef<LeaderMessage> leader = stalled();
         Term epoch = Term.of(1);
         router.tell(

@@ -8,11 +8,13 @@ import akka.actor.testkit.typed.javadsl.BehaviorTestKit;
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -54,16 +56,17 @@ class EndedProcessTest {
     private final TestProbe<LeaderMessage> elsewhere = OTHER_NODE.createTestProbe();
     private final List<Outcome<Payload>> outcomes = new ArrayList<>();
     private final PublishedState published = new PublishedState();
+    private final GroupContext shared =
+            new GroupContext(
+                    Roster.of("g", "r1"),
+                    SETTINGS,
+                    Timers.system(),
+                    published,
+                    GroupMetrics.none(),
+                    LeaderDecisions.none());
     private final BehaviorTestKit<RouterMessage> router =
             BehaviorTestKit.create(
-                    RouterActor.create(
-                            new GroupContext(
-                                    Roster.of("g", "r1"),
-                                    SETTINGS,
-                                    Timers.system(),
-                                    published,
-                                    GroupMetrics.none(),
-                                    LeaderDecisions.none())));
+                    Behaviors.setup(c -> RouterActor.create(shared, new Backlogs(c.getSystem()))));
 
     @AfterAll
     static void stop() {

@@ -10,6 +10,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
@@ -49,7 +50,8 @@ class SilentLeaderTest {
                     new PublishedState(),
                     GroupMetrics.none(),
                     LeaderDecisions.none());
-    private final ActorRef<RouterMessage> router = kit.spawn(RouterActor.create(shared));
+    private final ActorRef<RouterMessage> router =
+            kit.spawn(RouterActor.create(shared, Backlogs.of(kit.system())));
     private final TestProbe<ServingState> told = kit.createTestProbe();
     private final TestProbe<LeaderMessage> leader = kit.createTestProbe();
 
