@@ -22,7 +22,6 @@ import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
-import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
@@ -56,6 +55,7 @@ final class SimCluster {
 
     private final SafetyRules safety;
     private final SimSettings configured;
+    private final SimLinks links = new SimLinks();
     private final Ledger ledger;
     private final TimeLedger times = new TimeLedger(this);
     private final GrowthLedger growth = new GrowthLedger(this);
@@ -69,13 +69,9 @@ final class SimCluster {
     private final LeaderRules rules;
     private final Roster roster;
     private final SortedMap<ReplicaId, SimNode> nodes = new TreeMap<>();
-    private final List<Packet> network = new ArrayList<>();
-    private final List<Packet> kept = new ArrayList<>();
-    private final TreeSet<String> cuts = new TreeSet<>();
     private final SortedMap<Long, String> commands = new TreeMap<>();
     private SimPlacement placement = SimPlacement.NOBODY;
     private Consumer<String> trace;
-    private Consumer<Packet> sent = packet -> {};
     private long realMillis = START_MILLIS;
     private long ruleSteps;
     private long payloads;
@@ -95,7 +91,7 @@ final class SimCluster {
         this.ledger = new Ledger(snapshots);
         if (configured.effects()) ledger.decisions().useEffects();
         this.clients = new SimClients(ledger, this::traceLine);
-        this.shell = new SimShell(ledger, configured.tuned(), this::tell, this::send, this::crash);
+        this.shell = new SimShell(ledger, configured.tuned(), this::tell, links::send, this::crash);
         this.plain = new SimGrowth(ledger.sessions());
         this.rules = configured.leaderRules(safety, plain);
         this.faults = new SimFaults(this::traceLine);
@@ -155,13 +151,8 @@ final class SimCluster {
         return quorumCheck;
     }
 
-    List<Packet> network() {
-        return network;
-    }
-
-    /** Message copies that may be delivered at any time, and repeatedly. */
-    List<Packet> kept() {
-        return kept;
+    SimLinks links() {
+        return links;
     }
 
     SimNode node(ReplicaId id) {
@@ -373,71 +364,12 @@ final class SimCluster {
                 .forEach(action -> perform(n, n.id, null, action));
     }
 
-    // The network.
-
-    private void send(Packet packet) {
-        network.add(packet);
-        sent.accept(packet);
-    }
-
-    void observeSent(Consumer<Packet> packets) {
-        sent = packets;
-    }
-
-    void cut(ReplicaId from, ReplicaId to) {
-        cuts.add(from + ">" + to);
-    }
-
-    void uncut(ReplicaId from, ReplicaId to) {
-        cuts.remove(from + ">" + to);
-    }
-
-    void healNetwork() {
-        cuts.clear();
-    }
-
-    boolean isCut(Packet p) {
-        return isCut(p.from(), p.to());
-    }
-
-    boolean isCut(ReplicaId from, ReplicaId to) {
-        return !cuts.isEmpty() && cuts.contains(from + ">" + to);
-    }
-
-    Packet take(int position) {
-        return network.remove(position);
-    }
-
     /** Delivers a packet, unless its link is cut or its receiver is down. */
     void deliver(Packet p) {
         SimNode n = nodes.get(p.to());
-        if (isCut(p) || !n.up) return;
+        if (links.isCut(p) || !n.up) return;
         if (!p.toLeader()) atReplica(n, p.from(), p.message());
-        else if (n.leading) atLeader(n, asUnderstood(p));
-    }
-
-    private Message asUnderstood(Packet p) {
-        boolean hidden = nodes.get(p.from()).hidesLogLimit && !p.from().equals(p.to());
-        if (!hidden || !(p.message() instanceof Response.Appended m)) return p.message();
-        Report r = m.report();
-        Report older =
-                new Report(
-                        r.fingerprints(), r.snapshot(), r.restoring(), r.halted(), r.comparable());
-        return new Response.Appended(
-                m.from(),
-                m.term(),
-                m.leader(),
-                m.stream(),
-                m.match(),
-                m.round(),
-                older,
-                m.clock(),
-                m.heap());
-    }
-
-    /** Sends a message to a replica from a leader that is not part of the simulation. */
-    void inject(ReplicaId from, ReplicaId to, Message message) {
-        send(new Packet(from, to, false, message));
+        else if (n.leading) atLeader(n, SimLinks.asUnderstood(nodes.get(p.from()), p));
     }
 
     // Clients.
@@ -519,8 +451,8 @@ final class SimCluster {
     private void meanwhile(SimNode n, ReplicaState written) {
         List<Message.Append> waiting = new ArrayList<>();
         // Applying an entry may give a local leader its state, and that leader may then send.
-        for (Packet p : List.copyOf(network)) {
-            if (!p.to().equals(n.id) || isCut(p)) continue;
+        for (Packet p : List.copyOf(links.inFlight())) {
+            if (!p.to().equals(n.id) || links.isCut(p)) continue;
             if (p.message() instanceof Message.Append m) waiting.add(m);
             Optional<Committed> early = rules(n).committedEarly(written, n.volatileState, waiting);
             if (trace != null) {
@@ -563,7 +495,7 @@ final class SimCluster {
                     local || received instanceof SnapshotChunkMessage
                             ? a.response().leader().replica()
                             : sender;
-            send(new Packet(n.id, to, true, withHeap(n, withClocks(n, a.response()))));
+            links.send(new Packet(n.id, to, true, withHeap(n, withClocks(n, a.response()))));
         } else if (action instanceof Action.Keep a) {
             n.volatileState = a.volatileState();
         } else if (action instanceof Action.Apply a) {
@@ -632,7 +564,7 @@ final class SimCluster {
     private void perform(SimNode n, LeaderAction action) {
         if (trace != null) traceLine("  " + LeaderLines.action(action));
         if (action instanceof LeaderAction.Send a) {
-            send(new Packet(n.id, a.to(), false, a.message()));
+            links.send(new Packet(n.id, a.to(), false, a.message()));
         } else if (action instanceof LeaderAction.Publish a) {
             if (a.state() instanceof ServingState.Serving s) ledger.onServing(n.leader, s.epoch());
         } else if (action instanceof LeaderAction.Accept a) {

@@ -54,7 +54,7 @@ final class SimCore {
 
     /** A node from which another is fetching a snapshot. */
     private Optional<SimNode> source() {
-        return run.world().network().stream()
+        return run.world().links().inFlight().stream()
                 .filter(p -> p.message() instanceof SnapshotChunkMessage.FetchChunk)
                 .map(p -> run.world().node(p.to()))
                 .findFirst();
@@ -136,7 +136,8 @@ final class SimCore {
     }
 
     private boolean isLinked(SimNode one, SimNode other) {
-        return !run.world().isCut(one.id, other.id) && !run.world().isCut(other.id, one.id);
+        return !run.world().links().isCut(one.id, other.id)
+                && !run.world().links().isCut(other.id, one.id);
     }
 
     /** An operator replaces a dead voter with a node that heals for this purpose. */

@@ -57,7 +57,7 @@ final class SimDisaster implements SimFeature {
         // All processes stop, and no message of the old group stays in flight.
         nodes.forEach(run::crash);
         loseAll();
-        while (!world.kept().isEmpty()) run.forget(0);
+        while (!world.links().kept().isEmpty()) run.forget(0);
         for (SimNode n : nodes) if (n != chosen) run.erase(n);
         for (SimNode n : nodes) n.shelved = null;
         for (SimNode n : nodes) if (n.joins && founders.contains(n.id)) run.found(n);
@@ -70,7 +70,7 @@ final class SimDisaster implements SimFeature {
     }
 
     private void loseAll() {
-        while (!world.network().isEmpty()) run.lose(0);
+        while (!world.links().inFlight().isEmpty()) run.lose(0);
     }
 
     /** Crashes the leader when only some of the voters have accepted the bootstrap. */

@@ -83,8 +83,8 @@ final class SimDisks {
             if (m.asked().isPresent()) return false;
             all.add(m.members());
         }
-        List<SimCluster.Packet> sent = new ArrayList<>(world.network());
-        sent.addAll(world.kept());
+        List<SimCluster.Packet> sent = new ArrayList<>(world.links().inFlight());
+        sent.addAll(world.links().kept());
         for (SimCluster.Packet p : sent) {
             if (!(p.message() instanceof Message.Append m)) continue;
             for (Entry entry : m.entries()) {

@@ -21,20 +21,20 @@ final class SimLateCopies implements SimFeature {
 
     /** Randomly keeps a copy of a message that is about to be delivered; rare kinds more often. */
     private void keepAny(int position) {
-        Message m = world.network().get(position).message();
+        Message m = world.links().inFlight().get(position).message();
         boolean usual = m instanceof Message.Append || m instanceof Response.Appended;
         if (!run.isFaulty() || chance.nextInt(usual ? 40 : 6) != 0) return;
-        if (world.kept().size() == KEPT_MAX) run.forget(0);
+        if (world.links().kept().size() == KEPT_MAX) run.forget(0);
         run.recorded("keep #" + position);
-        world.kept().add(world.network().get(position));
+        world.links().kept().add(world.links().inFlight().get(position));
     }
 
     /** Randomly delivers a copy, which stays available for another delivery. */
     @Override
     public void onFaultyStep() {
-        if (world.kept().isEmpty() || chance.nextInt(15) != 0) return;
-        int position = chance.nextInt(world.kept().size());
-        SimCluster.Packet old = world.kept().get(position);
+        if (world.links().kept().isEmpty() || chance.nextInt(15) != 0) return;
+        int position = chance.nextInt(world.links().kept().size());
+        SimCluster.Packet old = world.links().kept().get(position);
         SimNode to = world.node(old.to());
         if (!run.runs(to) || to.hangs) return;
         run.recorded("recall #" + position);

@@ -52,7 +52,7 @@ final class SimNetwork {
         this.turns = turns;
         this.world = turns.world();
         this.chance = chance;
-        world.observeSent(sent::add);
+        world.links().observeSent(sent::add);
     }
 
     void set(Weather now) {
@@ -80,7 +80,7 @@ final class SimNetwork {
     /** Schedules the arrival of the messages that were sent since the last call. */
     void post() {
         if (sent.isEmpty()) return;
-        int waiting = world.network().size();
+        int waiting = world.links().inFlight().size();
         Ledger.check(waiting < IN_FLIGHT_MAX, "messages do not multiply", "in flight", waiting);
         sent.forEach(this::post);
         sent.clear();
@@ -126,7 +126,7 @@ final class SimNetwork {
     /** Negative if a fault has removed the message. */
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose
     private int position(SimCluster.Packet p) {
-        List<SimCluster.Packet> network = world.network();
+        List<SimCluster.Packet> network = world.links().inFlight();
         for (int i = 0; i < network.size(); i++) if (network.get(i) == p) return i;
         return -1;
     }
@@ -141,7 +141,7 @@ final class SimNetwork {
         if (slow != null && writing == 0 && turns.runs(to)) {
             turns.pause(to, slow.loadMillis(p.message()));
         }
-        if (!to.up || world.isCut(p) || !turns.areMembers(world.node(p.from()), to)) {
+        if (!to.up || world.links().isCut(p) || !turns.areMembers(world.node(p.from()), to)) {
             turns.lose(position);
         } else if (turns.isPaused(to) || (to.hangs && !p.toLeader())) {
             hold(to, position);
@@ -157,7 +157,7 @@ final class SimNetwork {
     }
 
     private void handle(SimNode to, int position) {
-        SimCluster.Packet p = world.network().get(position);
+        SimCluster.Packet p = world.links().inFlight().get(position);
         boolean lost = !p.from().equals(p.to()) && happens(weather.lostPercent());
         if (lost || (p.toLeader() && turns.process(to).givesWay(p.message()))) {
             turns.lose(position);
@@ -176,7 +176,7 @@ final class SimNetwork {
 
     private void hold(SimNode to, int position) {
         List<SimCluster.Packet> waiting = held.computeIfAbsent(to, n -> new ArrayList<>());
-        if (waiting.size() < HELD_MAX) waiting.add(world.network().get(position));
+        if (waiting.size() < HELD_MAX) waiting.add(world.links().inFlight().get(position));
         else turns.lose(position);
     }
 

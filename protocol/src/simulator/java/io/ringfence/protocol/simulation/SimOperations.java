@@ -124,19 +124,19 @@ abstract class SimOperations {
 
     final void deliver(int position) {
         recorded("deliver #" + position);
-        world().deliver(world().take(position));
+        world().deliver(world().links().take(position));
     }
 
     /** Delivers a message, which stays in flight and so arrives again. */
     final void deliverAndKeep(int position) {
         recorded("again #" + position);
-        world().deliver(world().network().get(position));
+        world().deliver(world().links().inFlight().get(position));
     }
 
     /** Drops a late copy. */
     final void forget(int position) {
         recorded("forget #" + position);
-        world().kept().remove(position);
+        world().links().kept().remove(position);
     }
 
     final void work(SimNode n) {
@@ -173,17 +173,17 @@ abstract class SimOperations {
 
     final void cut(SimNode from, SimNode to) {
         recorded("cut", from + ">" + to);
-        world().cut(from.id, to.id);
+        world().links().cut(from.id, to.id);
     }
 
     final void uncut(SimNode from, SimNode to) {
         recorded("heal", from + ">" + to);
-        world().uncut(from.id, to.id);
+        world().links().uncut(from.id, to.id);
     }
 
     final void healNetwork() {
         recorded("heal");
-        world().healNetwork();
+        world().links().heal();
     }
 
     final void propose(SimNode n) {
@@ -267,12 +267,12 @@ abstract class SimOperations {
 
     final void garble(int position) {
         recorded("garble #" + position);
-        world().faults().garble(world().network(), position);
+        world().faults().garble(world().links().inFlight(), position);
     }
 
     final void lose(int position) {
         recorded("lose #" + position);
-        world().take(position);
+        world().links().take(position);
     }
 
     final void flip(SimNode n, int chunk, String which) {

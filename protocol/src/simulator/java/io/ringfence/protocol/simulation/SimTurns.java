@@ -153,7 +153,7 @@ class SimTurns extends SimOperations implements SimPlacement {
 
     /** Sends a notification from one process to another, which is lost if the link is cut. */
     final void signal(SimNode from, SimNode to, Consumer<SimProcess> notice) {
-        if (world.isCut(from.id, to.id)) return;
+        if (world.links().isCut(from.id, to.id)) return;
         at(to, network.latencyMillis(), () -> notice.accept(process(to)));
     }
 

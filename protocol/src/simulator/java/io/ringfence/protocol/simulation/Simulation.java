@@ -174,7 +174,7 @@ final class Simulation extends SimTurns {
         }
         for (SimNode from : healed) {
             for (SimNode to : healed) {
-                if (world().isCut(from.id, to.id)) uncut(from, to);
+                if (world().links().isCut(from.id, to.id)) uncut(from, to);
                 if (from != to) reportReturned(from, to, SimStorm.REPORT_MILLIS_MAX);
             }
         }

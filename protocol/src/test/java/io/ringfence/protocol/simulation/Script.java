@@ -188,7 +188,7 @@ final class Script {
             case "late" ->
                     print("late answers at " + w[1] + ": " + node(w[1]).leader.lateAnswers());
             case "show" -> show(w.length > 1 ? voters() : world.nodes().keySet());
-            case "network" -> world.network().forEach(p -> print(packet(p)));
+            case "network" -> world.links().inFlight().forEach(p -> print(packet(p)));
             default -> network(w);
         }
     }
@@ -250,24 +250,24 @@ final class Script {
     private void cut(String way) {
         if (way.contains(">")) {
             String[] ends = way.split(">");
-            world.cut(ReplicaId.of(ends[0]), ReplicaId.of(ends[1]));
+            world.links().cut(ReplicaId.of(ends[0]), ReplicaId.of(ends[1]));
             return;
         }
         for (SimNode other : world.nodes().values()) {
             if (other.id.name().equals(way)) continue;
-            world.cut(other.id, ReplicaId.of(way));
-            world.cut(ReplicaId.of(way), other.id);
+            world.links().cut(other.id, ReplicaId.of(way));
+            world.links().cut(ReplicaId.of(way), other.id);
         }
     }
 
     /** {@code heal [r1>r2]}: all links, or one. */
     private void heal(String[] w) {
         if (w.length == 1) {
-            world.healNetwork();
+            world.links().heal();
             return;
         }
         String[] ends = w[1].split(">");
-        world.uncut(ReplicaId.of(ends[0]), ReplicaId.of(ends[1]));
+        world.links().uncut(ReplicaId.of(ends[0]), ReplicaId.of(ends[1]));
     }
 
     private void readByLease(String[] w) {
@@ -288,11 +288,11 @@ final class Script {
             case "hold" -> shelf.hold(world, w);
             case "copy" -> shelf.copy(world, w);
             case "release" -> shelf.release(world, w);
-            case "keep" -> world.kept().add(world.network().get(position(w[1])));
-            case "recall" -> world.deliver(world.kept().get(position(w[1])));
-            case "forget" -> world.kept().remove(position(w[1]));
-            case "garble" -> world.faults().garble(world.network(), position(w[1]));
-            case "again" -> world.deliver(world.network().get(position(w[1])));
+            case "keep" -> world.links().kept().add(world.links().inFlight().get(position(w[1])));
+            case "recall" -> world.deliver(world.links().kept().get(position(w[1])));
+            case "forget" -> world.links().kept().remove(position(w[1]));
+            case "garble" -> world.faults().garble(world.links().inFlight(), position(w[1]));
+            case "again" -> world.deliver(world.links().inFlight().get(position(w[1])));
             case "lose" -> lose(w);
             default -> throw new IllegalArgumentException("no command " + String.join(" ", w));
         }
@@ -305,13 +305,13 @@ final class Script {
     /** Without arguments, delivers packets until none is in flight. */
     private void deliver(String[] w) {
         if (w.length > 1 && w[1].startsWith("#")) {
-            world.deliver(world.take(position(w[1])));
+            world.deliver(world.links().take(position(w[1])));
             return;
         }
         boolean everything = w.length == 1;
         int next = ScriptShelf.first(world, w);
         for (int i = 0; next >= 0 && i < 10_000; i++) {
-            world.deliver(world.take(next));
+            world.deliver(world.links().take(next));
             next = ScriptShelf.first(world, w);
             if (next < 0 && everything && flushCommitIndexes()) next = ScriptShelf.first(world, w);
         }
@@ -319,20 +319,20 @@ final class Script {
 
     private void lose(String[] w) {
         if (w.length > 1 && w[1].startsWith("#")) {
-            world.take(position(w[1]));
+            world.links().take(position(w[1]));
             return;
         }
         for (int next = ScriptShelf.first(world, w);
                 next >= 0;
                 next = ScriptShelf.first(world, w)) {
-            print("  lost: " + packet(world.take(next)));
+            print("  lost: " + packet(world.links().take(next)));
         }
     }
 
     /** Delivers only the first matching packet. */
     private void next(String[] w) {
         int position = ScriptShelf.first(world, w);
-        if (position >= 0) world.deliver(world.take(position));
+        if (position >= 0) world.deliver(world.links().take(position));
     }
 
     private static String packet(SimCluster.Packet p) {
@@ -358,8 +358,8 @@ final class Script {
     /** Delivers packets and runs background jobs until none is left. */
     private void flow() {
         for (int i = 0; i < 1_000; i++) {
-            boolean moved = !world.network().isEmpty();
-            while (!world.network().isEmpty()) world.deliver(world.take(0));
+            boolean moved = !world.links().inFlight().isEmpty();
+            while (!world.links().inFlight().isEmpty()) world.deliver(world.links().take(0));
             moved |= flushCommitIndexes();
             if (!workAll() && !moved) return;
         }
@@ -368,8 +368,8 @@ final class Script {
     /** Advances time and delivers packets, until a leader serves and the cluster is idle. */
     private void settle() {
         for (int round = 0; round < 500; round++) {
-            for (int i = 0; !world.network().isEmpty() && i < 200; i++) {
-                world.deliver(world.take(0));
+            for (int i = 0; !world.links().inFlight().isEmpty() && i < 200; i++) {
+                world.deliver(world.links().take(0));
             }
             workAll();
             boolean serving =
@@ -383,7 +383,7 @@ final class Script {
 
     /** Heals all faults and starts one leader, after which the group must make progress. */
     private void mend(SimNode localReplica) {
-        world.healNetwork();
+        world.links().heal();
         for (SimNode n : world.nodes().values()) {
             n.crash = SimNode.Crash.NONE;
             if (!n.up) world.start(n);

@@ -193,7 +193,7 @@ final class ScriptGiven {
      */
     static void say(SimCluster world, String[] w) {
         ReplicaId to = ReplicaId.of(w[2]);
-        world.inject(to, to, message(world, leader(to, w[1]), w));
+        world.links().inject(to, to, message(world, leader(to, w[1]), w));
     }
 
     private static Message message(SimCluster world, LeaderId by, String[] w) {

@@ -30,7 +30,7 @@ final class ScriptShelf {
      * [among X,Y]}; -1 if none does.
      */
     static int first(SimCluster world, String[] w) {
-        List<SimCluster.Packet> all = world.network();
+        List<SimCluster.Packet> all = world.links().inFlight();
         for (int i = 0; i < all.size(); i++) if (fits(all.get(i), w)) return i;
         return -1;
     }
@@ -63,7 +63,7 @@ final class ScriptShelf {
         String[] filter = Arrays.copyOfRange(w, 1, w.length);
         List<SimCluster.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
         for (int i = first(world, filter); i >= 0; i = first(world, filter)) {
-            taken.add(world.take(i));
+            taken.add(world.links().take(i));
         }
     }
 
@@ -71,7 +71,7 @@ final class ScriptShelf {
     void copy(SimCluster world, String[] w) {
         String[] filter = Arrays.copyOfRange(w, 1, w.length);
         List<SimCluster.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
-        for (SimCluster.Packet p : world.network()) if (fits(p, filter)) taken.add(p);
+        for (SimCluster.Packet p : world.links().inFlight()) if (fits(p, filter)) taken.add(p);
     }
 
     /** {@code release NAME}: delivers the packets that were kept under that name. */

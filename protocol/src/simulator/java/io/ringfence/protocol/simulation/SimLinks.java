@@ -1,0 +1,86 @@
+package io.ringfence.protocol.simulation;
+
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
+import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.simulation.SimCluster.Packet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** The links between simulated nodes: the messages in flight, and the links that are cut. */
+final class SimLinks {
+    private final List<Packet> inFlight = new ArrayList<>();
+    private final List<Packet> kept = new ArrayList<>();
+    private final TreeSet<String> cuts = new TreeSet<>();
+    private Consumer<Packet> sent = packet -> {};
+
+    List<Packet> inFlight() {
+        return inFlight;
+    }
+
+    /** Message copies that may be delivered at any time, and repeatedly. */
+    List<Packet> kept() {
+        return kept;
+    }
+
+    void send(Packet packet) {
+        inFlight.add(packet);
+        sent.accept(packet);
+    }
+
+    void observeSent(Consumer<Packet> packets) {
+        sent = packets;
+    }
+
+    void cut(ReplicaId from, ReplicaId to) {
+        cuts.add(from + ">" + to);
+    }
+
+    void uncut(ReplicaId from, ReplicaId to) {
+        cuts.remove(from + ">" + to);
+    }
+
+    void heal() {
+        cuts.clear();
+    }
+
+    boolean isCut(Packet p) {
+        return isCut(p.from(), p.to());
+    }
+
+    boolean isCut(ReplicaId from, ReplicaId to) {
+        return !cuts.isEmpty() && cuts.contains(from + ">" + to);
+    }
+
+    Packet take(int position) {
+        return inFlight.remove(position);
+    }
+
+    /** Sends a message to a replica from a leader that is not part of the simulation. */
+    void inject(ReplicaId from, ReplicaId to, Message message) {
+        send(new Packet(from, to, false, message));
+    }
+
+    /** A node that hides the limit of its log stands for one of an earlier build. */
+    static Message asUnderstood(SimNode from, Packet p) {
+        boolean hidden = from.hidesLogLimit && !p.from().equals(p.to());
+        if (!hidden || !(p.message() instanceof Response.Appended m)) return p.message();
+        Report r = m.report();
+        Report older =
+                new Report(
+                        r.fingerprints(), r.snapshot(), r.restoring(), r.halted(), r.comparable());
+        return new Response.Appended(
+                m.from(),
+                m.term(),
+                m.leader(),
+                m.stream(),
+                m.match(),
+                m.round(),
+                older,
+                m.clock(),
+                m.heap());
+    }
+}
