@@ -11,6 +11,7 @@ import io.ringfence.protocol.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -32,9 +33,11 @@ class FullLogTest {
 
     private final List<TestNode> nodes = new ArrayList<>();
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
+    private CompletableFuture<Void> snapshotsMayEnd = CompletableFuture.completedFuture(null);
 
     @AfterEach
     void stopAll() {
+        snapshotsMayEnd.complete(null);
         TestNode.closeAll(nodes);
     }
 
@@ -52,6 +55,7 @@ class FullLogTest {
     }
 
     private Long read(String replica, Long state) {
+        if (state > 0) snapshotsMayEnd.join();
         if (state > 0 && failing.contains(replica)) {
             throw new IllegalArgumentException("unreadable");
         }
@@ -87,6 +91,19 @@ class FullLogTest {
         failing.clear();
         write(node, MANY);
         assertThat(node.get()).isEqualTo(11 + MANY);
+    }
+
+    @Test
+    void writesThatOutrunTheSnapshotsWaitAndAreNotRejected() {
+        snapshotsMayEnd = new CompletableFuture<>();
+        TestNode node = start("r1");
+        write(node, 10);
+        var waiting = node.group().submit(LARGE, TestNode.TIMEOUT).toCompletableFuture();
+        assertThat(node.done("1")).as("a later small command overtakes it").isEqualTo(11);
+        assertThat(waiting).isNotDone();
+        snapshotsMayEnd.complete(null);
+        assertThat(waiting.join()).isInstanceOf(Outcome.Done.class);
+        assertThat(node.get()).isEqualTo(12);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.app.command.support.Exit;
@@ -13,12 +14,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -93,23 +96,56 @@ class FailoverCommandsTest {
     void aBatchWhoseResponseIsLostIsAppliedOnce() throws IOException {
         group.put("/v1/registry/lost/1", "v");
         AtomicBoolean lost = new AtomicBoolean();
+        deleteOneKeyThrough(exchange -> forward(exchange, lost), "lost/");
+        assertThat(lost).isTrue();
+    }
+
+    @Test
+    void aSeriesOfWritesWaitsWhileTheGroupIsOverloaded() throws IOException {
+        group.put("/v1/registry/slow/1", "v");
+        AtomicInteger rejections = new AtomicInteger(2);
+        deleteOneKeyThrough(
+                exchange -> {
+                    boolean write = exchange.getRequestHeaders().containsKey("Ringfence-Sequence");
+                    if (write && rejections.getAndDecrement() > 0) overloaded(exchange);
+                    else forward(exchange, new AtomicBoolean());
+                },
+                "slow/");
+        assertThat(rejections).hasNegativeValue();
+    }
+
+    private static void overloaded(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            byte[] body =
+                    "{\"outcome\":\"rejected\",\"detail\":\"overloaded\"}"
+                            .getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders()
+                    .set(
+                            "Ringfence-Api",
+                            group.send(group.request("/health/alive")).header("Ringfence-Api"));
+            exchange.sendResponseHeaders(429, body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    /** The command knows the proxy first, and then the node. */
+    private static void deleteOneKeyThrough(HttpHandler handler, String prefix) throws IOException {
         HttpServer proxy =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        proxy.createContext("/", exchange -> forward(exchange, lost));
+        proxy.createContext("/", handler);
         proxy.start();
         try {
             String urls =
                     "http://127.0.0.1:%d,http://127.0.0.1:%d"
                             .formatted(proxy.getAddress().getPort(), group.port());
             Terminal terminal = new Terminal();
-            assertThat(terminal.run(environment(urls), "delete", "--prefix", "lost/"))
+            assertThat(terminal.run(environment(urls), "delete", "--prefix", prefix))
                     .as(terminal.err())
                     .isZero();
             assertThat(terminal.out()).isEqualTo("deleted 1 key\n");
         } finally {
             proxy.stop(0);
         }
-        assertThat(lost).isTrue();
     }
 
     /** Passes a request to the node, and drops the response to a transaction. */

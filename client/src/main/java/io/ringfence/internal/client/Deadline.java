@@ -27,7 +27,7 @@ public record Deadline(long nanos) {
     }
 
     /** Sleeps at most until the deadline. Returns false, and keeps the status, if interrupted. */
-    boolean sleep(Duration pause) {
+    public boolean sleep(Duration pause) {
         try {
             Duration left = left();
             TimeUnit.NANOSECONDS.sleep((pause.compareTo(left) < 0 ? pause : left).toNanos());

@@ -32,8 +32,8 @@ class HeapIT {
     private static final String LARGE = "x".repeat(100_000);
     private static final int WRITES_MAX = 20 * KEYS;
 
-    /** Enough rejections to show that the condition persists. */
-    private static final int REFUSED = 300;
+    /** Enough rejections to show that the condition persists. Each first waits for its timeout. */
+    private static final int REFUSED = 3;
 
     private static final int TOO_MANY = 429;
     private static final Duration SNAPSHOT = Duration.ofMinutes(5);
@@ -61,7 +61,7 @@ class HeapIT {
         for (; refused < REFUSED && number < WRITES_MAX; number++) {
             String key = "large/" + number % KEYS;
             String value = number + LARGE;
-            Answer<Written> answer = client.put(key, value);
+            Answer<Written> answer = client.within(Duration.ofSeconds(2)).put(key, value);
             if (answer.isRejected(TOO_MANY)) {
                 refused++;
             } else {

@@ -215,7 +215,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         int count = pendingRequests.size();
         long bytes = pendingRequests.bytes();
         if (count < shared.settings().requestsMax()
-                && WaitingBytes.fits(request.payload(), count, bytes, bytesMax)) {
+                && WaitingBytes.fits(request.payload(), bytes, bytesMax)) {
             pendingRequests.add(request, nowMillis);
             return;
         }

@@ -22,6 +22,9 @@ final class LeaderLogLimit {
     /** A snapshot may end at any moment, so a full log is polled this often in each heartbeat. */
     private static final int POLLS = 10;
 
+    /** In place of a time to retry: the sender's node lets the request wait for room. */
+    private static final long WAIT = 0;
+
     private static final long KIB = 1 << 10;
 
     private LeaderLogLimit() {}
@@ -51,7 +54,7 @@ final class LeaderLogLimit {
         for (Progress p : step.replication().progress().values()) {
             if (isAwaited(step, p) && freeBytes - savedBytes(step, p) <= neededBytes) {
                 String reason = "writes are slowed until " + p.replica() + " has caught up";
-                return Optional.of(overloaded(step, reason));
+                return Optional.of(overloaded(WAIT, reason));
             }
             if (lacksRoom(log, p, small) && isResponsiveVoter(step, p)) lacking = p;
         }
@@ -121,16 +124,16 @@ final class LeaderLogLimit {
         String full =
                 ("the log of " + p.replica() + " has reached its limit of ")
                         + (p.room().limit().bytes() / KIB + " KiB");
-        if (!isStuck(p)) return overloaded(step, full + ", and waits for a snapshot");
+        if (!isStuck(p)) return overloaded(WAIT, full + ", and waits for a snapshot");
         String cause = p.halted().isPresent() ? "it has halted" : "its snapshots fail";
         return overloaded(
-                step, full + ", because " + cause + ". The group's status says what to do");
+                step.settings().heartbeatMillis(),
+                full + ", because " + cause + ". The group's status says what to do");
     }
 
     /** Never as full, which would be final: the command may be the retry of an applied one. */
-    private static Rejection overloaded(LeaderStep step, String reason) {
-        return new Rejection.Overloaded(
-                step.settings().heartbeatMillis(), "overloaded: " + reason, false);
+    private static Rejection overloaded(long retryAfterMillis, String reason) {
+        return new Rejection.Overloaded(retryAfterMillis, "overloaded: " + reason, false);
     }
 
     /** A marker leads to a snapshot, so it may exceed the limit, which an operator relies on. */

@@ -125,7 +125,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         long bytes = pendingRequests.bytes();
         if (count >= requestsMax
                 || !WaitingBytes.fits(
-                        m.request().payload(), count, bytes, WaitingBytes.SERVICE_BYTES_MAX)) {
+                        m.request().payload(), bytes, WaitingBytes.SERVICE_BYTES_MAX)) {
             m.request()
                     .outcome()
                     .accept(WaitingBytes.overloaded("requests", count, bytes, tick.toMillis()));

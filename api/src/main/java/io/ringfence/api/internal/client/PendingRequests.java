@@ -33,6 +33,9 @@ public final class PendingRequests<T> {
 
     private static final int DOUBLINGS_MAX = 5;
 
+    /** The interval at which a request that waits for room in the log is offered again. */
+    private static final long ROOM_POLL_MILLIS = 200;
+
     /** How long the messages of a terminated receiver may still be in flight. */
     public static final Duration LATE_MESSAGE_WINDOW = Duration.ofSeconds(2);
 
@@ -68,6 +71,19 @@ public final class PendingRequests<T> {
         private PendingRequest<T> requeued(String why) {
             return new PendingRequest<>(
                     id, request, deadlineMillis, Optional.empty(), why, due, sent, maybeApplied);
+        }
+
+        /** The receiver has certainly not acted on this copy, so the attempt does not count. */
+        private PendingRequest<T> declined(String why, long due) {
+            return new PendingRequest<>(
+                    id,
+                    request,
+                    deadlineMillis,
+                    Optional.empty(),
+                    why,
+                    due,
+                    sent - 1,
+                    maybeApplied);
         }
 
         /** The previous receiver may still act on the request. */
@@ -164,8 +180,27 @@ public final class PendingRequests<T> {
         PendingRequest<T> pending = inFlight.remove(id);
         if (pending == null) settleLate(id, outcome);
         else if (isNotServing(outcome)) waiting.put(id, pending.requeued(reasonOf(outcome)));
+        else if (mayWait(outcome))
+            awaitRoom(pending, ((Outcome.Rejected<Payload>) outcome).rejection().reason());
         else if (needsResend(pending, outcome)) pause(pending, reasonOf(outcome));
         else complete(pending, outcome);
+    }
+
+    /** A leader names no time to retry if a snapshot or a transfer will make room (ADR 0063). */
+    private static boolean mayWait(Outcome<Payload> outcome) {
+        return outcome instanceof Outcome.Rejected<Payload> rejected
+                && rejected.rejection() instanceof Rejection.Overloaded overloaded
+                && overloaded.retryAfterMillis() == 0;
+    }
+
+    /** Gives up before the deadline, at which a request in flight would be unknown. */
+    private void awaitRoom(PendingRequest<T> pending, String reason) {
+        if (pending.deadlineMillis() - nowMillis > 2 * ROOM_POLL_MILLIS) {
+            paused.put(pending.id(), pending.declined(reason, nowMillis + ROOM_POLL_MILLIS));
+        } else {
+            Rejection overloaded = new Rejection.Overloaded(ROOM_POLL_MILLIS, reason, false);
+            complete(pending, new Outcome.Rejected<>(overloaded));
+        }
     }
 
     /** After a request was taken back, only {@code Done} for a session command completes it. */

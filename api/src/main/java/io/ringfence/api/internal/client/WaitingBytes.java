@@ -13,7 +13,7 @@ public final class WaitingBytes {
     private static final int OVERHEAD_BYTES = 256;
 
     private static final int SMALL_BYTES = 1_024;
-    private static final int SMALL_RESERVE = 512;
+    private static final long SMALL_RESERVE_BYTES = 512 << 10;
 
     private WaitingBytes() {}
 
@@ -22,11 +22,12 @@ public final class WaitingBytes {
     }
 
     /**
-     * Whether the request may join that many. One of any size fits below the limit. A few small
-     * ones fit above it, so that large writes cannot shut out deletes, renewals and operators.
+     * Whether the request may join those that wait. One of any size fits below the limit. A few
+     * small ones fit above it, so that large writes cannot shut out deletes, renewals and
+     * operators.
      */
-    public static boolean fits(Payload payload, int count, long bytes, long bytesMax) {
-        return bytes < bytesMax || (payload.size() <= SMALL_BYTES && count < SMALL_RESERVE);
+    public static boolean fits(Payload payload, long bytes, long bytesMax) {
+        return bytes < bytesMax + (payload.size() <= SMALL_BYTES ? SMALL_RESERVE_BYTES : 0);
     }
 
     /** The outcome of a request for which there is no room. */

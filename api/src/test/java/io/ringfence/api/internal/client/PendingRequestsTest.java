@@ -63,6 +63,26 @@ class PendingRequestsTest {
     }
 
     @Test
+    void aCommandWaitsForRoomInTheLogAndIsRejectedShortlyBeforeItsDeadline() {
+        Outcome<Payload> noRoom =
+                new Outcome.Rejected<>(new Rejection.Overloaded(0, "no room", false));
+        pendingRequests.add(
+                new ClientRequest(ClientRequest.Kind.COMMAND, Payload.EMPTY, WITHIN, outcomes::add),
+                0);
+        long id = pendingRequests.assignAllTo("L1").get(0).id();
+        pendingRequests.settle(id, noRoom);
+        assertThat(pendingRequests.assignAllTo("L1")).as("not at once").isEmpty();
+        pendingRequests.expire(WITHIN.toMillis() - 300);
+        assertThat(outcomes).isEmpty();
+        assertThat(pendingRequests.assignAllTo("L1")).hasSize(1);
+        pendingRequests.settle(id, noRoom);
+        assertThat(outcomes)
+                .containsExactly(
+                        new Outcome.Rejected<>(new Rejection.Overloaded(200, "no room", false)));
+        assertThat(pendingRequests.bytes()).isZero();
+    }
+
+    @Test
     @DisplayName("C7 a watch moves to another node when its node is gone or unreachable")
     void aWatchMovesToAnotherNode() {
         pendingRequests.add(

@@ -3,6 +3,7 @@ package io.ringfence.app.command.support;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.http.Token;
 import io.ringfence.internal.client.ChangeStream;
+import io.ringfence.internal.client.Deadline;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.internal.client.HttpStream;
@@ -36,6 +37,11 @@ import javax.net.ssl.SSLHandshakeException;
 public final class NodeCalls {
     /** How much longer than its timeout a node may take to start a streaming response. */
     private static final Duration GRACE = Duration.ofSeconds(5);
+
+    /** A series of writes may have to wait for the snapshot of a large state. */
+    private static final Duration OVERLOAD_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Duration OVERLOAD_PAUSE = Duration.ofMillis(200);
 
     private static final int UNAUTHORIZED = 401;
 
@@ -163,14 +169,25 @@ public final class NodeCalls {
 
         private Writes() {}
 
-        /** Like {@link NodeCalls#sendUnchecked}. */
+        /** Like {@link NodeCalls#sendUnchecked}, but waits while the group is overloaded. */
         public HttpResponse sendUnchecked(HttpRequest request) {
+            Deadline end = Deadline.in(OVERLOAD_TIMEOUT);
+            Result result = send(request);
+            while (result.kind() == Result.Kind.OVERLOADED
+                    && !end.isOver()
+                    && end.sleep(OVERLOAD_PAUSE)) {
+                result = send(request);
+            }
+            return requireServed(request, result);
+        }
+
+        private Result send(HttpRequest request) {
             if (inSession) {
                 Result result = session.send(Request.of(request), timeout);
-                if (result.isUnserved() || session.isOpen()) return requireServed(request, result);
+                if (result.isUnserved() || session.isOpen()) return result;
                 inSession = false;
             }
-            return NodeCalls.this.sendUnchecked(request);
+            return exchange(request);
         }
 
         @Override
