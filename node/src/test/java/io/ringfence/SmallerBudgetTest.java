@@ -18,16 +18,17 @@ class SmallerBudgetTest {
     @Test
     void aStateAboveItsLimitsLoadsAndShrinks() {
         Disk disk = Disk.empty();
-        try (AlarmNode node = AlarmNode.alone(disk, "ringfence.heap.budget = 50 MiB")) {
+        try (AlarmNode node = AlarmNode.alone(disk, budget("50 MiB"))) {
             for (int i = 0; i < BATCHES; i++) node.write(schedule(i, DISTANT_MILLIS));
             for (int i = 0; i < 4; i++) node.write(Alarms.publish("out", "e".repeat(200_000)));
         }
-        try (AlarmNode node = AlarmNode.alone(disk, "ringfence.heap.budget = 1 KiB")) {
+        try (AlarmNode node = AlarmNode.alone(disk, budget("1 KiB"))) {
             assertThat(node.outbox("out").events()).isEqualTo(4);
             assertThat(node.submit(Alarms.publish("out", "e")).toString()).contains("out is full");
             assertThat(node.submit(schedule(BATCHES, DISTANT_MILLIS)))
                     .isInstanceOfSatisfying(
-                            Outcome.Rejected.class, o -> assertThat(o.rejection().full()).isTrue());
+                            Outcome.Rejected.class,
+                            o -> assertThat(o.rejection().full()).as("%s", o).isTrue());
 
             for (int i = 0; i < 2; i++) node.write(schedule(i, 0));
             node.deliver(Outbox.batches("out", (group, events) -> {}));
@@ -37,6 +38,10 @@ class SmallerBudgetTest {
             node.write(Alarms.publish("out", "e"));
             assertThat(node.counts().of("k")).isEqualTo(2 * TIMERS);
         }
+    }
+
+    private static String budget(String size) {
+        return "ringfence { chunk-store.memory-chunk-bytes = 65536, heap.budget = " + size + " }";
     }
 
     private static Alarms.Schedule schedule(int batch, long atMillis) {

@@ -26,7 +26,7 @@ class ClientMemoryHttpTest {
     private static final int CLIENTS = 37;
     private static final String VALUE = "x".repeat(128 * KIB);
     private static final String LAST = "the-last-one";
-    private static final String WATCH = "GET /v1/watch?from=1 HTTP/1.1\nHost: x\n\n";
+    private static final String WATCH = "GET /v1/watch?from=1&timeout=30s HTTP/1.1\nHost: x\n\n";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -67,7 +67,11 @@ class ClientMemoryHttpTest {
     @Test
     void watchersThatDoNotReadAreDisconnectedAndOthersAreServed() throws IOException {
         connect(CLIENTS, WATCH);
-        awaitEvictions();
+        // While most of them are connected, their changes could evict one that is being read.
+        double stalled = CLIENTS - (double) LIMIT / VALUE.length();
+        group.eventually(
+                () -> assertThat(evicted() - evictedBefore).isGreaterThanOrEqualTo(stalled));
+        assertThat(held()).isLessThanOrEqualTo(LIMIT);
         assertThat(connect(1, WATCH).readUntil(LAST)).contains(LAST);
     }
 
@@ -84,8 +88,10 @@ class ClientMemoryHttpTest {
                         .formatted(VALUE.length(), VALUE.substring(1));
         RawClient oldest = connect(1, half);
         group.eventually(() -> assertThat(held()).isGreaterThan(VALUE.length()));
-        connect(CLIENTS, half);
+        // Just enough to evict one body, because further ones could evict its rejection too.
+        connect(LIMIT / VALUE.length() - 1, half);
         assertThat(oldest.status()).isEqualTo(429);
+        connect(CLIENTS, half);
         assertThat(held()).isLessThanOrEqualTo(LIMIT);
         group.eventually(
                 () -> assertThat(group.put("/v1/registry/a", "1").status()).isEqualTo(200));

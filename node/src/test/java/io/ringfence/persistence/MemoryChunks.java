@@ -23,7 +23,8 @@ import java.util.function.Supplier;
 
 /**
  * In-memory chunk stores that outlive a node, like its disk. The setting {@code
- * ringfence.chunk-store.disk} selects one by name.
+ * ringfence.chunk-store.disk} selects one by name. Chunks are tiny, unless {@code
+ * memory-chunk-bytes} beside it is set.
  */
 public final class MemoryChunks implements ChunkStores {
     private static final int CHUNK_BYTES = 32;
@@ -47,9 +48,12 @@ public final class MemoryChunks implements ChunkStores {
     private static final Map<String, CompletionStage<Void>> DELAYS = new ConcurrentHashMap<>();
 
     private final String disk;
+    private final int chunkBytes;
 
     public MemoryChunks(Config config) {
         this.disk = config.getString("ringfence.chunk-store.disk");
+        String size = "ringfence.chunk-store.memory-chunk-bytes";
+        this.chunkBytes = config.hasPath(size) ? config.getInt(size) : CHUNK_BYTES;
     }
 
     /** How many snapshots that disk holds a chunk of. */
@@ -148,13 +152,16 @@ public final class MemoryChunks implements ChunkStores {
 
     /** Removes the first chunk of a snapshot on a disk. */
     public static void lose(String disk, ChunkedSnapshot snapshot) {
-        new Store(disk, DISKS.get(disk)).remove(snapshot, 0).toCompletableFuture().join();
+        new Store(disk, DISKS.get(disk), CHUNK_BYTES)
+                .remove(snapshot, 0)
+                .toCompletableFuture()
+                .join();
     }
 
     /** True if all chunks are present, and match the snapshot's digest. */
     public static boolean isIntact(String disk, ChunkedSnapshot snapshot) {
         try {
-            SnapshotReader.verify(new Store(disk, DISKS.get(disk)), snapshot);
+            SnapshotReader.verify(new Store(disk, DISKS.get(disk), CHUNK_BYTES), snapshot);
             return true;
         } catch (ChunkFailure.Corrupt | ChunkFailure.Missing e) {
             return false;
@@ -165,15 +172,21 @@ public final class MemoryChunks implements ChunkStores {
     public ChunkStore open(String group, ReplicaId replica, Ownership ownership) {
         // Each further group of a node has its own store.
         boolean first = FIRST.computeIfAbsent(disk, name -> group).equals(group);
-        return store(first ? disk : disk + "/" + group);
+        return store(first ? disk : disk + "/" + group, chunkBytes);
     }
 
     /** The chunk store of the first group on a disk. */
     public static ChunkStore store(String disk) {
-        return new Store(disk, DISKS.computeIfAbsent(disk, name -> new ConcurrentHashMap<>()));
+        return store(disk, CHUNK_BYTES);
     }
 
-    private record Store(String disk, Map<ChunkedSnapshot, SortedMap<Integer, Payload>> held)
+    private static ChunkStore store(String disk, int chunkBytes) {
+        return new Store(
+                disk, DISKS.computeIfAbsent(disk, name -> new ConcurrentHashMap<>()), chunkBytes);
+    }
+
+    private record Store(
+            String disk, Map<ChunkedSnapshot, SortedMap<Integer, Payload>> held, int chunkBytes)
             implements ChunkStore {
         private static <T> CompletionStage<T> done(Supplier<T> work) {
             // Not in the common pool, whose only thread a test may be blocking.
@@ -182,11 +195,6 @@ public final class MemoryChunks implements ChunkStores {
 
         private SortedMap<Integer, Payload> of(ChunkedSnapshot snapshot) {
             return held.getOrDefault(snapshot, new TreeMap<>());
-        }
-
-        @Override
-        public int chunkBytes() {
-            return CHUNK_BYTES;
         }
 
         @Override
