@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A state that is overwritten faster than its snapshot is written, in a heap too small for both.
  */
+@Tag("release")
 class HeapIT {
     private static final int NODES = Integer.getInteger("heap.nodes", 1);
     private static final int MEBIBYTES = Integer.getInteger("heap.mebibytes", 128);
