@@ -24,10 +24,12 @@ public final class SnapshotWriter {
     private final ChunkStore store;
     private final ChunkStore.Draft draft;
     private final EntryId entryId;
-    private final RecordChunker chunker;
     private final Executor executor;
     private final CompletableFuture<ChunkedSnapshot> result = new CompletableFuture<>();
     private final Deque<CompletionStage<Void>> inFlight = new ArrayDeque<>();
+
+    /** Null after a cancellation, so that chunks in flight do not keep an old state in the heap. */
+    private volatile RecordChunker chunker;
 
     /** When the next chunk may be written. */
     private long dueNanos = System.nanoTime();
@@ -57,6 +59,7 @@ public final class SnapshotWriter {
     public static CompletableFuture<ChunkedSnapshot> write(
             ChunkStore store, EntryId entryId, SnapshotRecords records, Executor executor) {
         SnapshotWriter writer = new SnapshotWriter(store, entryId, records, executor);
+        writer.result.whenComplete((snapshot, failure) -> writer.chunker = null);
         executor.execute(writer::step);
         return writer.result;
     }
@@ -64,10 +67,11 @@ public final class SnapshotWriter {
     /** Writes chunks up to the in-flight limit, and continues when the oldest is stored. */
     private void step() {
         try {
+            RecordChunker source = chunker;
             while (inFlight.size() < IN_FLIGHT_MAX && !result.isDone()) {
-                Payload chunk = chunker.next();
+                Payload chunk = source.next();
                 if (chunk.size() == 0) {
-                    drainAndSeal();
+                    drainAndSeal(source.snapshot(entryId));
                     return;
                 }
                 inFlight.add(draft.write(next++, chunk));
@@ -81,9 +85,9 @@ public final class SnapshotWriter {
         afterTheOldest(this::step);
     }
 
-    private void drainAndSeal() {
-        if (inFlight.isEmpty()) seal();
-        else afterTheOldest(this::drainAndSeal);
+    private void drainAndSeal(ChunkedSnapshot snapshot) {
+        if (inFlight.isEmpty()) seal(snapshot);
+        else afterTheOldest(() -> drainAndSeal(snapshot));
     }
 
     private void afterTheOldest(Runnable then) {
@@ -115,8 +119,7 @@ public final class SnapshotWriter {
         return null;
     }
 
-    private void seal() {
-        ChunkedSnapshot snapshot = chunker.snapshot(entryId);
+    private void seal(ChunkedSnapshot snapshot) {
         draft.seal(snapshot)
                 .whenComplete(
                         (done, failure) -> {

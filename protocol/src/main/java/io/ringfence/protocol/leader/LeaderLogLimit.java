@@ -145,13 +145,24 @@ final class LeaderLogLimit {
 
     /**
      * Whether the replica may be sent its next entries. Beyond its limit it gets them only while
-     * nothing commits without it.
+     * nothing commits without it, or while it has to catch up in order to get a vote.
      */
     static boolean maySend(LeaderStep step, Progress p) {
         long sentBytes = step.replication().log().totalBytes(Index.of(p.next().value() - 1));
-        return p.room().freeBytes(sentBytes) > 0
+        long extraBytes = seeksVote(step, p) ? p.room().limit().highBytes() : 0;
+        return p.room().freeBytes(sentBytes) + extraBytes > 0
                 || p.replica().equals(step.localReplica())
                 || LeaderStall.stalledMillis(step) >= step.settings().retransmitMillis();
+    }
+
+    /**
+     * While snapshots set the pace of writes, a replica that starts one snapshot behind stays
+     * behind within its limit, and would never be readmitted or promoted.
+     */
+    private static boolean seeksVote(LeaderStep step, Progress p) {
+        Members.Aim aim = step.members().learners().get(p.replica());
+        boolean recovering = p.standing().filter(Standing::isRecovering).isPresent();
+        return (aim == null ? recovering : aim.votes()) && !isStuck(p);
     }
 
     /** Whether a heartbeat is due early, to learn that the replica has compacted its log. */

@@ -4,6 +4,7 @@ import static io.ringfence.protocol.Replicas.ENTRY_BYTES;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
+import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -126,6 +127,22 @@ class LeaderLogLimitTest {
         limit(R3, 4_096, true);
         writeLarge(20);
         assertThat(log().totalBytes(leader.progress(R3).match())).isBetween(4_096L, 5_120L);
+    }
+
+    /** Snapshots take as long as the voters', so within its limit it would stay one behind. */
+    @Test
+    void aRecoveringReplicaMayExceedItsLimitToCatchUpForItsReadmission() {
+        limit(R1, LIMIT, false);
+        limit(R2, LIMIT, false);
+        LogRoom room = new LogRoom(0, new LogLimit(4_096, false));
+        Report report =
+                new Report(List.of(), Optional.empty(), false, Optional.empty(), true, room);
+        leader.opened(asRecovering(R3), "1/1");
+        for (int i = 0; i < 20; i++) {
+            leader.reported(asRecovering(R3), leader.progress(R3).next().value() - 1, report);
+            writeLarge(1);
+        }
+        assertThat(log().totalBytes(leader.progress(R3).match())).isBetween(7_168L, 8_192L);
     }
 
     @Test
