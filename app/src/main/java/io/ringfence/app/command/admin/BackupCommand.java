@@ -80,11 +80,11 @@ public final class BackupCommand extends ClientCommand {
         long startNanos = System.nanoTime();
         HttpRequest request = client().request("/v1/snapshot").as("POST");
         while (true) {
-            Result result = client().exchange(request);
+            Result result = client().outcomeOf(request);
             boolean late = System.nanoTime() - startNanos > REQUEST_TIMEOUT_NANOS;
             if (late || result.response().filter(r -> RETRYABLE.contains(r.status())).isEmpty()) {
                 HttpResponse response = client().requireServed(request, result);
-                return Json.of(NodeCalls.requireOk(response)).path("index").asLong();
+                return Json.of(NodeCalls.requireSuccess(response)).path("index").asLong();
             }
             console.err().println(result.reason() + "; trying again");
             TimeUnit.SECONDS.sleep(1);

@@ -102,7 +102,7 @@ public final class GetCommand extends ClientCommand {
                 client().sendAllUnchecked(keys.stream().map(this::read).toList());
         for (int i = 0; i < keys.size(); i++) {
             if (KeyCommands.isGone(values.get(i))) continue;
-            HttpResponse value = NodeCalls.requireOk(values.get(i));
+            HttpResponse value = NodeCalls.requireSuccess(values.get(i));
             if (options.json) {
                 console.out().println(Json.text(json(keys.get(i), value)));
                 continue;

@@ -64,7 +64,8 @@ public final class KeyFiles {
                 console.out()
                         .println(
                                 Json.text(
-                                        Json.putValue(line, NodeCalls.requireOk(response).body())));
+                                        Json.putValue(
+                                                line, NodeCalls.requireSuccess(response).body())));
             }
             return console.isUnread();
         }

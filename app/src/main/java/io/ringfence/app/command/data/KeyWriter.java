@@ -53,7 +53,7 @@ final class KeyWriter implements AutoCloseable {
         if (tryTransaction(all).isEmpty()) {
             batch.forEach(
                     (key, value) ->
-                            NodeCalls.requireOk(writes.sendUnchecked(client.put(key, value))));
+                            NodeCalls.requireSuccess(writes.sendUnchecked(client.put(key, value))));
         }
         batch.clear();
         batchBytes = 0;
@@ -92,7 +92,7 @@ final class KeyWriter implements AutoCloseable {
         for (String key : keys) {
             HttpResponse response = writes.sendUnchecked(client.key(key).as("DELETE"));
             if (KeyCommands.isGone(response)) continue;
-            NodeCalls.requireOk(response);
+            NodeCalls.requireSuccess(response);
             found++;
         }
         return found;

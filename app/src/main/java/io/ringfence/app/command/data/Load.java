@@ -203,7 +203,7 @@ final class Load {
         String key = prefix + counts.started.getAndIncrement() % shape.keys();
         HttpRequest request = read ? reading.apply(key) : client.put(key, value);
         long startNanos = System.nanoTime();
-        Result result = client.exchange(request);
+        Result result = client.outcomeOf(request);
         if (result.response().filter(HttpResponse::isOk).isPresent()) {
             long took = System.nanoTime() - startNanos;
             counts.micros.recordValue(TimeUnit.NANOSECONDS.toMicros(took));

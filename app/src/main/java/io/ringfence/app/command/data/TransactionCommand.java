@@ -53,7 +53,7 @@ public final class TransactionCommand extends ClientCommand {
         if (response.status() == BAD_REQUEST) {
             throw new CommandFailure(Exit.USAGE, NodeCalls.detail(response));
         }
-        JsonNode reply = Json.of(NodeCalls.requireOk(response));
+        JsonNode reply = Json.of(NodeCalls.requireSuccess(response));
         if (options.json) console.out().println(Json.text(reply));
         else print(reply);
         return reply.path("succeeded").asBoolean() ? Exit.OK : Exit.REJECTED;

@@ -66,7 +66,12 @@ public final class ClientOptions {
     private Path key;
 
     Optional<Token> token() {
-        return token(token, tokenFile, Exit.USAGE);
+        return token(token, tokenFile);
+    }
+
+    /** Like {@link #token(String, Path, int)}, where an invalid token is a usage error. */
+    public static Optional<Token> token(String text, Path file) {
+        return token(text, file, Exit.USAGE);
     }
 
     /** These options as settings for the Java client. */

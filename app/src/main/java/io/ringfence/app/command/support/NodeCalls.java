@@ -111,13 +111,13 @@ public final class NodeCalls {
      *     applied
      */
     public HttpResponse send(HttpRequest request) {
-        return requireOk(sendUnchecked(request));
+        return requireSuccess(sendUnchecked(request));
     }
 
     /** Like {@link #send} for a write that may be applied twice, and so is retried like a read. */
     public HttpResponse sendRepeatable(HttpRequest request) {
         Result result = requester.send(Request.of(request).asRepeatable(), timeout);
-        return requireOk(requireServed(request, result));
+        return requireSuccess(requireServed(request, result));
     }
 
     /**
@@ -126,12 +126,37 @@ public final class NodeCalls {
      * @throws CommandFailure if no node has served the request, or its outcome is unknown
      */
     public HttpResponse sendUnchecked(HttpRequest request) {
-        return requireServed(request, exchange(request));
+        return requireServed(request, outcomeOf(request));
     }
 
     /** Returns the outcome, whatever it is. */
-    public Result exchange(HttpRequest request) {
+    public Result outcomeOf(HttpRequest request) {
         return requester.send(Request.of(request), timeout);
+    }
+
+    /**
+     * Returns a response of any status.
+     *
+     * @deprecated use {@link #outcomeOf}
+     */
+    @Deprecated
+    public HttpResponse exchange(HttpRequest request) throws IOException {
+        Result result = outcomeOf(request);
+        return result.response()
+                .orElseThrow(() -> result.failure().orElse(new IOException(result.reason())));
+    }
+
+    /**
+     * Returns a successful response unchanged, and otherwise throws like {@link #send}.
+     *
+     * @deprecated use {@link #requireServed} and {@link #requireSuccess}
+     */
+    @Deprecated
+    public HttpResponse requireOk(HttpResponse response) {
+        Result result = Result.of(response);
+        if (result.kind() != Result.Kind.UNKNOWN) return requireSuccess(response);
+        throw new CommandFailure(
+                Exit.UNKNOWN, "unknown whether it is applied: " + detail(response));
     }
 
     /** Returns the response, and otherwise throws like {@link #sendUnchecked}. */
@@ -187,7 +212,7 @@ public final class NodeCalls {
                 if (result.isUnserved() || session.isOpen()) return result;
                 inSession = false;
             }
-            return exchange(request);
+            return outcomeOf(request);
         }
 
         @Override
@@ -235,7 +260,7 @@ public final class NodeCalls {
     }
 
     /** Returns a successful response of {@link #sendUnchecked}, and throws for a rejection. */
-    public static HttpResponse requireOk(HttpResponse response) {
+    public static HttpResponse requireSuccess(HttpResponse response) {
         if (response.isOk()) return response;
         throw new CommandFailure(
                 Exit.REJECTED,
