@@ -180,8 +180,7 @@ public final class PendingRequests<T> {
         PendingRequest<T> pending = inFlight.remove(id);
         if (pending == null) settleLate(id, outcome);
         else if (isNotServing(outcome)) waiting.put(id, pending.requeued(reasonOf(outcome)));
-        else if (mayWait(outcome))
-            awaitRoom(pending, ((Outcome.Rejected<Payload>) outcome).rejection().reason());
+        else if (mayWait(outcome)) awaitRoom(pending, outcome);
         else if (needsResend(pending, outcome)) pause(pending, reasonOf(outcome));
         else complete(pending, outcome);
     }
@@ -194,7 +193,8 @@ public final class PendingRequests<T> {
     }
 
     /** Gives up before the deadline, at which a request in flight would be unknown. */
-    private void awaitRoom(PendingRequest<T> pending, String reason) {
+    private void awaitRoom(PendingRequest<T> pending, Outcome<Payload> outcome) {
+        String reason = ((Outcome.Rejected<Payload>) outcome).rejection().reason();
         if (pending.deadlineMillis() - nowMillis > 2 * ROOM_POLL_MILLIS) {
             paused.put(pending.id(), pending.declined(reason, nowMillis + ROOM_POLL_MILLIS));
         } else {
