@@ -104,7 +104,7 @@ final class HeapMeasure {
         suspect(nowMillis);
     }
 
-    /** A collection of the whole heap, whoever caused it. */
+    /** A collection of the whole heap, whatever its cause. */
     void collectedFully(long bytes, long nowMillis) {
         leftBytes = bytes;
         exactBytes = bytes;

@@ -63,7 +63,7 @@ final class ReplicaAppend {
 
     /**
      * Whether the replica takes no more entries, whatever its leader sends. It still takes them if
-     * no snapshot could make room, because too little is committed (ADR 0063).
+     * no snapshot could free space, because too little is committed (ADR 0063).
      */
     private boolean isFull(ReplicaState s, VolatileState volatileState, Append m, Index commit) {
         Log log = s.log();

@@ -431,7 +431,7 @@ public class SafetyRules {
         return ofFullest;
     }
 
-    /** A full group stops growing, and still takes the commands that make room. */
+    /** A full group stops growing, and still accepts the commands that delete data. */
     public boolean rejectsGrowth(HeapLevel level, Growth growth) {
         return switch (growth) {
             case SHRINKS, NONE -> false;

@@ -145,7 +145,7 @@ public record DecidingState<S>(
         return growth(((DecidingState<S>) decided.after()).state(), content.effects());
     }
 
-    /** Timers and events do not count against a command that makes room. */
+    /** Timers and events do not count against a command that deletes data. */
     private Growth growth(S after, EntryEffects decided) {
         Growth growth = machine.growth(state, after);
         if (growth != Growth.NONE) return growth;

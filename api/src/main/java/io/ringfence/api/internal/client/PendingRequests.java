@@ -185,7 +185,7 @@ public final class PendingRequests<T> {
         else complete(pending, outcome);
     }
 
-    /** A leader names no time to retry if a snapshot or a transfer will make room (ADR 0063). */
+    /** A retry time of 0 means that a snapshot or a transfer will free log space (ADR 0063). */
     private static boolean mayWait(Outcome<Payload> outcome) {
         return outcome instanceof Outcome.Rejected<Payload> rejected
                 && rejected.rejection() instanceof Rejection.Overloaded overloaded
