@@ -25,12 +25,18 @@
         <module>client</module>
         <module>app</module>
         <module>testkit</module>
+        <module>spring-boot-starter</module>
+        <module>checks</module>
         <module>multi-jvm-tests</module>
     </modules>
 
     <properties>
-        <!-- Tests end before the optimizing compiler pays off. -->
-        <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</tests.jvm>
+        <!--
+            Maven's own options are in .mvn. They select the serial collector, with which javac is faster, unless
+            MAVEN_OPTS names a collector, and they build two independent modules at a time.
+        -->
+        <!-- Tests end before the optimizing compiler pays off. The nodes of the multi-JVM tests verify the bytecode. -->
+        <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.jvm>
         <!-- Tests copy their databases from a template in this directory. -->
         <tests.postgres>${maven.multiModuleProjectDirectory}/target/postgres</tests.postgres>
         <!-- Tags of the *Test classes to run, where empty means all, and of those to leave out. -->
@@ -55,9 +61,11 @@
         <postgresql.version>42.7.13</postgresql.version>
         <!-- PostgreSQL itself. -->
         <embedded-postgres-binaries.version>17.11.0</embedded-postgres-binaries.version>
-        <commons-compress.version>1.28.0</commons-compress.version>
+        <!-- Later ones need a newer commons-lang3 than Spring Boot 3.3 sets. -->
+        <commons-compress.version>1.26.2</commons-compress.version>
         <xz.version>1.12</xz.version>
-        <!-- The last that runs on JDK 17. -->
+        <!-- The last of each that runs on JDK 17. -->
+        <checkstyle.version>12.3.1</checkstyle.version>
         <error-prone.version>2.42.0</error-prone.version>
         <record-builder.version>52</record-builder.version>
         <protobuf.version>4.32.1</protobuf.version>
@@ -71,6 +79,7 @@
         <logback.version>1.6.8</logback.version>
         <junit.version>5.14.4</junit.version>
         <assertj.version>3.27.7</assertj.version>
+        <bouncycastle.version>1.84</bouncycastle.version>
         <httpclient.version>5.6.5</httpclient.version>
         <japicmp.version>0.27.0</japicmp.version>
         <archunit.version>1.4.2</archunit.version>
@@ -217,6 +226,11 @@
                 <scope>import</scope>
             </dependency>
             <dependency>
+                <groupId>org.bouncycastle</groupId>
+                <artifactId>bcpkix-jdk18on</artifactId>
+                <version>${bouncycastle.version}</version>
+            </dependency>
+            <dependency>
                 <groupId>org.assertj</groupId>
                 <artifactId>assertj-core</artifactId>
                 <version>${assertj.version}</version>
@@ -337,6 +351,36 @@
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-shade-plugin</artifactId>
                     <version>3.6.2</version>
+                    <executions>
+                        <execution>
+                            <!-- The jars of http and client contain their HTTP libraries under other names: see docs/adr/0067. -->
+                            <id>own-copies</id>
+                            <configuration>
+                                <createDependencyReducedPom>false</createDependencyReducedPom>
+                                <filters>
+                                    <filter>
+                                        <artifact>*:*</artifact>
+                                        <excludes>
+                                            <exclude>module-info.class</exclude>
+                                            <exclude>META-INF/versions/**</exclude>
+                                            <exclude>META-INF/native-image/**</exclude>
+                                            <exclude>META-INF/services/reactor.*</exclude>
+                                            <exclude>META-INF/io.netty.versions.properties</exclude>
+                                            <exclude>META-INF/DEPENDENCIES</exclude>
+                                            <exclude>META-INF/INDEX.LIST</exclude>
+                                            <exclude>META-INF/MANIFEST.MF</exclude>
+                                        </excludes>
+                                    </filter>
+                                </filters>
+                                <transformers>
+                                    <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                                    <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
+                                        <addHeader>false</addHeader>
+                                    </transformer>
+                                </transformers>
+                            </configuration>
+                        </execution>
+                    </executions>
                 </plugin>
             </plugins>
         </pluginManagement>
@@ -344,7 +388,7 @@
 
     <profiles>
         <profile>
-            <!-- The linter, the formatter and the rules for dependencies. They change no class. -->
+            <!-- The linters, the formatter and the rules for dependencies. They change no class. -->
             <id>checks</id>
             <build>
                 <pluginManagement>
@@ -358,11 +402,11 @@
                                         Error Prone, for main and test code. Off are: what the formatter and the documentation decide (MissingSummary, InvalidParam, BadImport), what asks
                                         for another library (StringSplitter, ImmutableEnumChecker), and what is meant here: records with bytes are never
                                         compared (ArrayRecordComponent), Akka's Terminated has an untyped reference (EqualsIncompatibleType), addresses are configured explicitly (AddressSelection), a callback that ends
-                                        a chain has no waiter (FutureReturnValueIgnored), and the JDK is 17 (SystemConsoleNull).
+                                        a chain has no waiter (FutureReturnValueIgnored), the JDK is 17 (SystemConsoleNull), and "hidden" is a standard tag (InvalidBlockTag).
                                     -->
                                     <arg>-XDcompilePolicy=simple</arg>
                                     <arg>--should-stop=ifError=FLOW</arg>
-                                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:BadImport:OFF -Xep:StringSplitter:OFF -Xep:ImmutableEnumChecker:OFF -Xep:ArrayRecordComponent:OFF -Xep:AddressSelection:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:SystemConsoleNull:OFF -Xep:EqualsIncompatibleType:OFF</arg>
+                                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:InvalidBlockTag:OFF -Xep:BadImport:OFF -Xep:StringSplitter:OFF -Xep:ImmutableEnumChecker:OFF -Xep:ArrayRecordComponent:OFF -Xep:AddressSelection:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:SystemConsoleNull:OFF -Xep:EqualsIncompatibleType:OFF</arg>
                                 </compilerArgs>
                                 <annotationProcessorPaths>
                                     <path>
@@ -413,6 +457,34 @@
                                         </bannedDependencies>
                                     </rules>
                                 </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-checkstyle-plugin</artifactId>
+                        <version>3.6.0</version>
+                        <dependencies>
+                            <dependency>
+                                <groupId>com.puppycrawl.tools</groupId>
+                                <artifactId>checkstyle</artifactId>
+                                <version>${checkstyle.version}</version>
+                            </dependency>
+                        </dependencies>
+                        <configuration>
+                            <configLocation>${maven.multiModuleProjectDirectory}/checks/checkstyle.xml</configLocation>
+                            <sourceDirectories>src</sourceDirectories>
+                            <includes>**/*.java,**/*.proto,**/*.conf,**/*.xml,**/*.sql,**/*.html,**/*.js,**/*.css,**/*.sh,**/*.txt</includes>
+                            <includeResources>false</includeResources>
+                            <includeTestResources>false</includeTestResources>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <id>style</id>
+                                <phase>validate</phase>
+                                <goals>
+                                    <goal>check</goal>
+                                </goals>
                             </execution>
                         </executions>
                     </plugin>

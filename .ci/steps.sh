@@ -73,11 +73,11 @@ run() {
     maven "$@" || result=1
 }
 
-# Runs a build without tests, at a lower priority, so that it can run beside another step.
+# Runs a build without tests, at a low priority, so that it gets the CPU time that another step leaves.
 build() {
     local command="mvn -B -ntp $*" begun=$SECONDS code
     say "$command"
-    nice -n 5 mvn -B -ntp "$@" </dev/null
+    nice -n 15 mvn -B -ntp "$@" </dev/null
     code=$?
     say "$command: exited with $code after $((SECONDS - begun)) s" | tee -a "$summary"
     return "$code"

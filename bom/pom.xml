@@ -80,6 +80,11 @@
                 <artifactId>ringfence-client</artifactId>
                 <version>${project.version}</version>
             </dependency>
+            <dependency>
+                <groupId>io.ringfence</groupId>
+                <artifactId>ringfence-spring-boot-starter</artifactId>
+                <version>${project.version}</version>
+            </dependency>
 
             <!-- Akka: the bom holds every module of Akka at one version, also those that others bring. -->
             <dependency>
@@ -178,13 +183,53 @@
                             <doclint>all,-missing</doclint>
                             <quiet>true</quiet>
                             <notimestamp>true</notimestamp>
-                            <sourceFileExcludes>
-                                <sourceFileExclude>**/internal/**</sourceFileExclude>
-                                <!-- The subpackages of these two packages are implementation. -->
-                                <sourceFileExclude>**/io/ringfence/protocol/*/**/*.java</sourceFileExclude>
-                                <sourceFileExclude>**/io/ringfence/persistence/*/**/*.java</sourceFileExclude>
-                                <sourceFileExclude>**/*Proto.java</sourceFileExclude>
-                            </sourceFileExcludes>
+                            <!-- Hidden types are read from the module's jar: javadoc 17 fails on the sources of some. -->
+                            <additionalOptions>-sourcepath ''</additionalOptions>
+                            <additionalDependencies>
+                                <dependency>
+                                    <groupId>io.ringfence</groupId>
+                                    <artifactId>${project.artifactId}</artifactId>
+                                    <version>${project.version}</version>
+                                </dependency>
+                            </additionalDependencies>
+                            <!-- What the manual names, and the values that users build or match. All other types are hidden. -->
+                            <sourceFileIncludes>
+                                <include>%regex[(?x)io/ringfence/(package-info | Group | GroupBackup | GroupHandle
+                                    | GuardedTls | HostedGroup | LeaderTask | Readiness | Registration | ReplicaHost
+                                    | ReplicaSetup | ReplicaStatus | Ringfence | RingfenceConfig).java]</include>
+                                <include>%regex[(?x)io/ringfence/api/(package-info | AkkaCodec | Applied | Change
+                                    | Changes | Codec | Consistency | Context | Decision | EventCodec | EventSourced
+                                    | GroupClient | GroupMessage | GroupSession | HashTrieMap | JsonCodec | JsonMapping
+                                    | NotDone | Outcome | RingfenceClient | SnapshotCodec | StateMachine
+                                    | WatchEnded).java]</include>
+                                <include>%regex[(?x)io/ringfence/api/coordination/(package-info | FencingTokens
+                                    | LeaseGroupSetup | RingfenceLease).java]</include>
+                                <include>%regex[(?x)io/ringfence/app/(package-info | Main).java]</include>
+                                <include>%regex[(?x)io/ringfence/client/(package-info | Change | Check | ClientSettings
+                                    | EntryId | HeldLease | KeyValue | Lease | Listing | NotDone | Operation | Outcome
+                                    | PutOption | Registry | RegistryClient | Rejection | Session | Timestamps
+                                    | Transaction | TransactionResult | Watch).java]</include>
+                                <include>%regex[(?x)io/ringfence/fence/(package-info | TermFenceFile | TermFenceTable
+                                    | TokenFenceTable).java]</include>
+                                <include>%regex[(?x)io/ringfence/http/(package-info | HttpListening | OperatorHttp
+                                    | Token | WatchRoute).java]</include>
+                                <include>%regex[(?x)io/ringfence/http/tls/(package-info | PemFiles
+                                    | ServerTls).java]</include>
+                                <include>%regex[(?x)io/ringfence/machines/(package-info | AtomicCounter | CounterCommand
+                                    | CounterReply | Lease | LeaseCommand | LeaseHolder | LeaseReply | Registry
+                                    | RegistryCommand | RegistryReply | Suite | TimestampCommand | TimestampReply
+                                    | Transaction | TransactionReply | WriterLease).java]</include>
+                                <include>%regex[(?x)io/ringfence/outbox/(package-info | DeliveryPolicy | Outbox | OutboxStatus
+                                    | Published).java]</include>
+                                <include>%regex[(?x)io/ringfence/persistence/(package-info | Database).java]</include>
+                                <include>%regex[(?x)io/ringfence/protocol/(package-info | EntryId | Index | MemberChange
+                                    | Members | NamedMembers | Rejection | ReplicaId | ServingState | Term | TermFence
+                                    | TokenFence).java]</include>
+                                <include>%regex[(?x)io/ringfence/spring/(package-info | ReplicaSetupCustomizer
+                                    | RingfenceAutoConfiguration | RingfenceTest).java]</include>
+                                <include>%regex[(?x)io/ringfence/testkit/(package-info | MachineCheck
+                                    | MachineRun).java]</include>
+                            </sourceFileIncludes>
                         </configuration>
                         <executions>
                             <execution>

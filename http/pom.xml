@@ -20,6 +20,8 @@
         <dependency>
             <groupId>io.vertx</groupId>
             <artifactId>vertx-core</artifactId>
+            <!-- Optional, because the jar contains it. -->
+            <optional>true</optional>
         </dependency>
         <dependency>
             <!-- Annotations of vertx-core, without which the compiler complains. -->
@@ -55,6 +57,11 @@
             <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>bcpkix-jdk18on</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -63,20 +70,66 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- Most of these tests wait: for servers to start, for pauses to pass. -->
-                    <forkCount>2</forkCount>
+                    <!-- These tests often wait, and each JVM has to warm up. So their classes run concurrently in one JVM. -->
+                    <properties>
+                        <configurationParameters>
+                            junit.jupiter.execution.parallel.enabled = true
+                            junit.jupiter.execution.parallel.mode.classes.default = concurrent
+                            junit.jupiter.execution.parallel.config.strategy = fixed
+                            junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+                            junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4
+                        </configurationParameters>
+                    </properties>
                     <systemPropertyVariables>
                         <!-- A busy machine may take its time; the default is 3 s. -->
                         <akka.actor.testkit.typed.single-expect-default>20s</akka.actor.testkit.typed.single-expect-default>
+                        <!-- The first actor systems of the JVM start slowly, and at the same time. -->
+                        <akka.logger-startup-timeout>60s</akka.logger-startup-timeout>
+                        <akka.remote.artery.bind.bind-timeout>60s</akka.remote.artery.bind.bind-timeout>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
+                <artifactId>maven-shade-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- A group behind HTTP, for the tests of the commands. -->
+                        <id>own-copies</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>shade</goal>
+                        </goals>
+                        <configuration>
+                            <artifactSet>
+                                <includes>
+                                    <include>io.vertx:*</include>
+                                    <include>io.netty:*</include>
+                                </includes>
+                            </artifactSet>
+                            <relocations>
+                                <relocation>
+                                    <pattern>io.vertx.</pattern>
+                                    <shadedPattern>ringfence.internal.io.vertx.</shadedPattern>
+                                </relocation>
+                                <relocation>
+                                    <pattern>io.netty.</pattern>
+                                    <shadedPattern>ringfence.internal.io.netty.</shadedPattern>
+                                </relocation>
+                            </relocations>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <configuration>
+                    <!-- The previous build has left the shaded jar in its place. -->
+                    <forceCreation>true</forceCreation>
+                </configuration>
+                <executions>
+                    <execution>
+                        <!-- A group behind HTTP, and certificates, for the tests of other modules. -->
                         <id>http-group</id>
                         <goals>
                             <goal>test-jar</goal>

@@ -10,7 +10,7 @@
 
     <artifactId>ringfence-multi-jvm-tests</artifactId>
     <name>Ringfence: multi-JVM tests</name>
-    <description>Clusters of real JVMs with real databases, under faults; and the rules of the house.</description>
+    <description>Clusters of real JVMs with real databases, under faults.</description>
 
     <properties>
         <!-- The tags of the multi-JVM tests to run, and to leave out. The default tests the main guarantees. -->
@@ -36,6 +36,12 @@
                     <artifactId>logback-classic</artifactId>
                 </exclusion>
             </exclusions>
+        </dependency>
+        <dependency>
+            <!-- Only so that it is built before the example that needs it. -->
+            <groupId>io.ringfence</groupId>
+            <artifactId>ringfence-spring-boot-starter</artifactId>
+            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.ringfence</groupId>
@@ -70,6 +76,11 @@
         <dependency>
             <groupId>org.junit.platform</groupId>
             <artifactId>junit-platform-launcher</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>bcpkix-jdk18on</artifactId>
             <scope>test</scope>
         </dependency>
     </dependencies>
@@ -118,6 +129,13 @@
                 <dependency>
                     <groupId>io.ringfence</groupId>
                     <artifactId>ringfence-http</artifactId>
+                    <version>${project.version}</version>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>io.ringfence</groupId>
+                    <artifactId>ringfence-node</artifactId>
                     <version>${project.version}</version>
                     <type>test-jar</type>
                     <scope>test</scope>

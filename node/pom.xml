@@ -89,11 +89,22 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- Most of these tests wait: for servers to start, for pauses to pass. -->
-                    <forkCount>3</forkCount>
+                    <!-- These tests often wait, and each JVM has to warm up. So their classes run concurrently in one JVM. -->
+                    <properties>
+                        <configurationParameters>
+                            junit.jupiter.execution.parallel.enabled = true
+                            junit.jupiter.execution.parallel.mode.classes.default = concurrent
+                            junit.jupiter.execution.parallel.config.strategy = fixed
+                            junit.jupiter.execution.parallel.config.fixed.parallelism = 5
+                            junit.jupiter.execution.parallel.config.fixed.max-pool-size = 5
+                        </configurationParameters>
+                    </properties>
                     <systemPropertyVariables>
                         <!-- A busy machine may take its time; the default is 3 s. -->
                         <akka.actor.testkit.typed.single-expect-default>60s</akka.actor.testkit.typed.single-expect-default>
+                        <!-- The first actor systems of the JVM start slowly, and at the same time. -->
+                        <akka.logger-startup-timeout>60s</akka.logger-startup-timeout>
+                        <akka.remote.artery.bind.bind-timeout>60s</akka.remote.artery.bind.bind-timeout>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>
@@ -128,7 +139,7 @@
                 </configuration>
                 <executions>
                     <execution>
-                        <!-- For the tests of http and app. -->
+                        <!-- For the tests of other modules. -->
                         <id>memory-chunks</id>
                         <goals>
                             <goal>test-jar</goal>
@@ -136,6 +147,10 @@
                         <configuration>
                             <includes>
                                 <include>io/ringfence/persistence/**</include>
+                                <include>io/ringfence/CapturedLog.class</include>
+                                <include>io/ringfence/Disk*.class</include>
+                                <include>io/ringfence/TestMember.class</include>
+                                <include>io/ringfence/TcpProxy*.class</include>
                                 <include>io/ringfence/TestPorts.class</include>
                                 <include>io/ringfence/TestSettings.class</include>
                             </includes>

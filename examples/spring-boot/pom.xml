@@ -3,11 +3,11 @@
     <parent>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-parent</artifactId>
-        <version>4.2.0</version>
+        <version>3.5.16</version>
         <relativePath/>
     </parent>
-    <groupId>orders</groupId>
-    <artifactId>orders</artifactId>
+    <groupId>jobs</groupId>
+    <artifactId>jobs</artifactId>
     <version>1</version>
 
     <dependencyManagement>
@@ -25,19 +25,38 @@
     <dependencies>
         <dependency>
             <groupId>io.ringfence</groupId>
-            <artifactId>ringfence-node</artifactId>
+            <artifactId>ringfence-spring-boot-starter</artifactId>
         </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-starter-webmvc</artifactId>
+            <artifactId>spring-boot-starter-web</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-jdbc</artifactId>
         </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-actuator</artifactId>
         </dependency>
         <dependency>
+            <!-- With Spring Boot 4, add spring-boot-starter-zipkin and spring-boot-starter-restclient. -->
             <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-registry-prometheus</artifactId>
+            <artifactId>micrometer-tracing-bridge-brave</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.zipkin.reporter2</groupId>
+            <artifactId>zipkin-reporter-brave</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.ringfence</groupId>
+            <artifactId>ringfence-testkit</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-test</artifactId>
+            <scope>test</scope>
         </dependency>
     </dependencies>
 

@@ -7,7 +7,7 @@ import io.ringfence.api.JsonCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 
-/** The shop whose log has commands, in the release that knows one version of the rules. */
+/** The shop whose log has commands, in the release that knows one state machine version. */
 final class Machine implements StateMachine<Shop, Shop.Command, Shop.Reply> {
     @Override
     public Shop empty() {

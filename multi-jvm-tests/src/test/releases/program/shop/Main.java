@@ -15,13 +15,12 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.ServingState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 
@@ -95,8 +94,7 @@ public final class Main {
     }
 
     private CompletionStage<Outcome<JsonNode>> ask(
-            HttpExchange exchange, byte[] body, Duration within) {
-        String text = new String(body, StandardCharsets.UTF_8);
+            HttpExchange exchange, byte[] body, Duration within) throws IOException {
         String session = exchange.getRequestHeaders().getFirst("Ringfence-Session");
         return switch (exchange.getRequestURI().getPath()) {
             case "/submit" ->
@@ -114,15 +112,12 @@ public final class Main {
             case "/session" ->
                     here().openSession(within)
                             .thenApply(o -> o.map(s -> JSON.valueToTree(s.id().toString())));
-            case "/transfer" ->
-                    here().transfer(text, within)
-                            .thenApply(o -> o.map(id -> JSON.valueToTree(id.toString())));
-            case "/snapshot" ->
-                    here().snapshot(within)
-                            .thenApply(o -> o.map(id -> JSON.valueToTree(id.index().value())));
-            case "/cluster" ->
-                    here().cluster()
-                            .thenApply(all -> new Outcome.Done<>(replicas(all), EntryId.ZERO));
+            case "/v1/leader/transfer" ->
+                    here().transfer(JSON.readTree(body).path("to").asText(), within)
+                            .thenApply(o -> o.map(id -> JSON.nullNode()));
+            case "/v1/snapshot" -> here().snapshot(within).thenApply(o -> o.map(Main::entry));
+            case "/v1/status" ->
+                    here().status().thenApply(own -> new Outcome.Done<>(status(own), EntryId.ZERO));
             default -> throw new IllegalArgumentException("nothing there");
         };
     }
@@ -166,21 +161,31 @@ public final class Main {
         }
     }
 
-    private static JsonNode replicas(List<ReplicaStatus> all) {
-        var replicas = JSON.createArrayNode();
-        for (ReplicaStatus status : all) {
-            replicas.addObject()
-                    .put("replica", status.replica())
-                    .put("role", status.role())
-                    .put("leader", status.leader().orElse(""))
-                    .put("reachable", status.reachable())
-                    .put("commitIndex", status.commitIndex())
-                    .put("appliedIndex", status.appliedIndex())
-                    .put("snapshotIndex", status.snapshot().index().value())
-                    .put("digest", status.digest())
-                    .put("all", status.toString());
+    /** The fields of a node's status that every build can fill. */
+    private static JsonNode status(ReplicaStatus status) {
+        ObjectNode json =
+                JSON.createObjectNode()
+                        .put("replica", status.replica())
+                        .put("role", status.role())
+                        .put("term", status.term())
+                        .put("commitIndex", status.commitIndex())
+                        .put("appliedIndex", status.appliedIndex())
+                        .put("retainedFrom", status.retainedFrom())
+                        .put("digest", status.digest())
+                        .put("all", status.toString());
+        json.set("last", entry(status.last()));
+        json.set("snapshot", entry(status.snapshot()));
+        ObjectNode serving = json.putObject("serving").put("state", "not-serving");
+        if (status.serving() instanceof ServingState.Serving now) {
+            serving.put("state", "serving").put("epoch", now.epoch().value());
         }
-        return replicas;
+        return json;
+    }
+
+    private static JsonNode entry(EntryId id) {
+        return JSON.createObjectNode()
+                .put("epoch", id.epoch().value())
+                .put("index", id.index().value());
     }
 
     private static ObjectNode problem(String outcome, String detail) {

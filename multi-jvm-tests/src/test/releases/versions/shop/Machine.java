@@ -7,7 +7,7 @@ import io.ringfence.api.JsonCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 
-/** The shop whose log has commands, in the release whose rules have a second version. */
+/** The shop whose log has commands, in the release with a second state machine version. */
 final class Machine implements StateMachine<Shop, Shop.Command, Shop.Reply> {
     @Override
     public int version() {

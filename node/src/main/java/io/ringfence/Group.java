@@ -47,6 +47,7 @@ public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<St
     /**
      * @throws IllegalArgumentException when no voter is named, one is named twice, or a name is
      *     invalid
+     * @hidden
      */
     public Roster roster() {
         if (voters.isEmpty()) {

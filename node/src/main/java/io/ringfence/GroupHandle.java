@@ -6,6 +6,8 @@ import io.ringfence.api.GroupClient;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
@@ -18,7 +20,6 @@ import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -48,8 +49,8 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day
      */
     default CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within) {
-        Rejection none = new Rejection.BadRequest("this handle cannot close sessions; they expire");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+        return Requester.rejected(
+                new Rejection.BadRequest("this handle cannot close sessions; they expire"));
     }
 
     /**
@@ -81,8 +82,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day; writing a large state takes time
      */
     default CompletionStage<Outcome<GroupBackup>> backup(Duration within) {
-        Rejection none = new Rejection.BadRequest("this handle does not support backups");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+        return Requester.rejected(new Rejection.BadRequest("this handle does not support backups"));
     }
 
     /**
@@ -148,8 +148,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day
      */
     default CompletionStage<Outcome<Members>> members(Duration within) {
-        Rejection none = new Rejection.BadRequest("this handle cannot list the members");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+        return Requester.rejected(new Rejection.BadRequest("this handle cannot list the members"));
     }
 
     /**
@@ -172,8 +171,8 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      */
     default CompletionStage<Outcome<Members>> change(
             MemberChange change, Optional<EntryId> ifAt, Duration within) {
-        Rejection none = new Rejection.BadRequest("this handle cannot change the members");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+        return Requester.rejected(
+                new Rejection.BadRequest("this handle cannot change the members"));
     }
 
     /**
@@ -205,8 +204,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day
      */
     default CompletionStage<Outcome<List<OutboxStatus>>> outboxes(Duration within) {
-        Rejection none = new Rejection.BadRequest("this handle has no outboxes");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
     }
 
     /**
@@ -218,8 +216,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day
      */
     default CompletionStage<Outcome<EntryId>> skip(String outbox, EntryId upTo, Duration within) {
-        Rejection none = new Rejection.BadRequest("this handle has no outboxes");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
     }
 
     /**
@@ -231,8 +228,7 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      */
     default CompletionStage<Outcome<EntryId>> skip(
             String outbox, EntryId upTo, int position, Duration within) {
-        Rejection none = new Rejection.BadRequest("this handle has no outboxes");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
     }
 
     /**
@@ -244,8 +240,35 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day
      */
     default CompletionStage<Outcome<EntryId>> acceptPosition(String outbox, Duration within) {
-        Rejection none = new Rejection.BadRequest("this handle has no outboxes");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
+    }
+
+    /**
+     * Appends dead letters to their outbox again, with the keys that they had. Waits like {@link
+     * #submit}. Never completes exceptionally.
+     *
+     * @param event the {@code Published.key} of one dead letter, or its id, such as {@code
+     *     3/1207.0}; empty for all
+     * @param within at most a day
+     */
+    default CompletionStage<Outcome<EntryId>> retryDeadLetters(
+            String outbox, Optional<String> event, Duration within) {
+        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
+    }
+
+    /** Like {@link #retryDeadLetters}, but removes the dead letters. This cannot be undone. */
+    default CompletionStage<Outcome<EntryId>> dropDeadLetters(
+            String outbox, Optional<String> event, Duration within) {
+        return Requester.rejected(new Rejection.BadRequest("this handle has no outboxes"));
+    }
+
+    /**
+     * Empty unless {@code ringfence.inspector} is on.
+     *
+     * @hidden
+     */
+    default Optional<Inspector> inspector() {
+        return Optional.empty();
     }
 
     /**
@@ -260,7 +283,11 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      */
     CompletionStage<List<ReplicaStatus>> cluster();
 
-    /** The longest time without a leader that this node's settings allow. */
+    /**
+     * The longest time without a leader that this node's settings allow.
+     *
+     * @hidden
+     */
     FailoverBound failoverBound();
 
     /** Whether the group serves, as far as this node knows. */

@@ -33,34 +33,37 @@ public record GroupRules(
 
     /** Derives the versions from the result of {@link GroupHandle#cluster}. */
     public static GroupRules of(List<ReplicaStatus> replicas) {
-        int version = highest(replicas, RulesStatus::version);
-        int next = Math.max(version, highest(replicas, RulesStatus::known));
-        int format = highest(replicas, RulesStatus::format);
-        int nextFormat = Math.max(format, highest(replicas, RulesStatus::knownFormat));
+        int version = highest(replicas, VersionStatus::version);
+        int next = Math.max(version, highest(replicas, VersionStatus::known));
+        int format = highest(replicas, VersionStatus::format);
+        int nextFormat = Math.max(format, highest(replicas, VersionStatus::knownFormat));
         return new GroupRules(
                 version,
                 next,
-                next == version ? List.of() : names(replicas, rules -> rules.known() < next),
-                names(replicas, rules -> rules.oldest() < version),
+                next == version ? List.of() : names(replicas, versions -> versions.known() < next),
+                names(replicas, versions -> versions.oldest() < version),
                 format,
                 nextFormat,
                 nextFormat == format
                         ? List.of()
-                        : names(replicas, rules -> rules.knownFormat() < nextFormat));
+                        : names(replicas, versions -> versions.knownFormat() < nextFormat));
     }
 
-    private static int highest(List<ReplicaStatus> replicas, ToIntFunction<RulesStatus> of) {
+    private static int highest(List<ReplicaStatus> replicas, ToIntFunction<VersionStatus> of) {
         return replicas.stream()
-                .flatMap(each -> each.rules().stream())
+                .flatMap(each -> each.versions().stream())
                 .mapToInt(of)
                 .max()
                 .orElse(0);
     }
 
     private static List<String> names(
-            List<ReplicaStatus> replicas, Predicate<RulesStatus> condition) {
+            List<ReplicaStatus> replicas, Predicate<VersionStatus> condition) {
         return replicas.stream()
-                .filter(each -> !each.reachable() || each.rules().map(condition::test).orElse(true))
+                .filter(
+                        each ->
+                                !each.reachable()
+                                        || each.versions().map(condition::test).orElse(true))
                 .map(ReplicaStatus::replica)
                 .toList();
     }

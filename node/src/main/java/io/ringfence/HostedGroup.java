@@ -7,17 +7,24 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
+import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.client.Callbacks;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.client.SessionRequester;
+import io.ringfence.internal.metrics.Traces;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.effects.Metadata;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -27,10 +34,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One group of a {@link ReplicaHost}. It stays valid when the host replaces its actor system. Safe
@@ -40,31 +47,33 @@ import java.util.function.Function;
  * @param <R> replies
  */
 public final class HostedGroup<C, R> {
-    private static final Duration RESPONSE_GRACE = Duration.ofSeconds(1);
-
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
-    private static final ServingState.NotServing NOT_A_MEMBER =
-            new ServingState.NotServing("this node is not a cluster member");
+    private static final int STATUS_SECONDS = 5;
+    private static final ServingState STARTING =
+            new ServingState.NotServing("the node is starting");
+    private static final ServingState LEAVING =
+            new ServingState.NotServing("the node leaves the cluster");
     private static final ServingState.NotServing CLOSED =
             new ServingState.NotServing("the host is closed");
 
     private final Group<?, C, R> group;
     private final BooleanSupplier isClosing;
     private final Callbacks callbacks;
+    private final Traces traces;
     private final List<Consumer<ServingState>> listeners = new CopyOnWriteArrayList<>();
     private final Registrations<C, R> registrations = new Registrations<>();
     private final Set<String> outboxes = ConcurrentHashMap.newKeySet();
-    private Optional<GroupSession<C, R>> session = Optional.empty();
+    private SessionRequester<C, R> session;
     private GroupHandle<C, R> sessionHandle;
     private volatile CompletableFuture<GroupHandle<C, R>> handle = new CompletableFuture<>();
 
     private final CompletableFuture<Optional<GroupHandle<C, R>>> ended = new CompletableFuture<>();
-    private volatile ServingState unavailableState = NOT_A_MEMBER;
+    private volatile ServingState unavailableState = STARTING;
     private volatile Optional<CoordinatedShutdown> lastSystem = Optional.empty();
     private volatile Optional<GroupHandle<C, R>> lastHandle = Optional.empty();
 
-    /** {@code closes} is true once the host is closing, so that no actor system follows. */
-    HostedGroup(Group<?, C, R> group, BooleanSupplier isClosing) {
+    /** {@code isClosing} is true once the host is closing, so that no actor system follows. */
+    HostedGroup(Group<?, C, R> group, BooleanSupplier isClosing, ObservationRegistry observations) {
+        this.traces = new Traces(observations, group.name());
         this.group = group;
         this.isClosing = isClosing;
         this.callbacks = new Callbacks(group.name());
@@ -88,7 +97,6 @@ public final class HostedGroup<C, R> {
         CompletableFuture<GroupHandle<C, R>> awaited = handle;
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(next);
         lastSystem = Optional.of(shutdown);
-        unavailableState = NOT_A_MEMBER;
         GroupHandle<C, R> here = Ringfence.get(next).init(group);
         lastHandle = Optional.of(here);
         registrations.moveTo(here);
@@ -102,6 +110,7 @@ public final class HostedGroup<C, R> {
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                 "ringfence-host-waits-" + group.name(),
                 () -> {
+                    unavailableState = LEAVING;
                     // New requests wait for the next handle, because this one's actors stop.
                     offered.thenRun(() -> handle = new CompletableFuture<>());
                     return CompletableFuture.completedFuture(Done.getInstance());
@@ -191,12 +200,7 @@ public final class HostedGroup<C, R> {
      */
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
         // Checked here too, because there may be no actor system yet.
-        if (EventSourcedMachine.of(group.machine(), machine).isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the group "
-                            + name()
-                            + " has another state machine: pass the same instance as to Group.of");
-        }
+        EventSourcedMachine.require(name(), group.machine(), machine);
         if (!outboxes.add(outbox.name())) {
             throw new IllegalArgumentException(
                     "the outbox " + outbox.name() + " already has a handler");
@@ -208,6 +212,15 @@ public final class HostedGroup<C, R> {
             registered.close();
             outboxes.remove(outbox.name());
         };
+    }
+
+    /**
+     * The handle on the current actor system; empty while there is none.
+     *
+     * @hidden
+     */
+    public Optional<GroupHandle<C, R>> current() {
+        return ended.isDone() ? Optional.empty() : Optional.ofNullable(handle.getNow(null));
     }
 
     /** What this node knows of the leader now. */
@@ -228,16 +241,17 @@ public final class HostedGroup<C, R> {
         if (here.serving() instanceof ServingState.Poisoned failed) {
             return CompletableFuture.completedFuture(Readiness.not(failed.cause()));
         }
+        return inTime(
+                here.status().thenApply(status -> Readiness.of(here.serving(), status)),
+                failure -> Readiness.not("the replica did not report its status: " + failure));
+    }
+
+    private <T> CompletionStage<T> inTime(
+            CompletionStage<T> status, Function<Throwable, T> otherwise) {
         return callbacks.deliver(
-                here.status()
-                        .thenApply(status -> Readiness.of(here.serving(), status))
-                        .toCompletableFuture()
-                        .orTimeout(STATUS_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                        .exceptionally(
-                                failure ->
-                                        Readiness.not(
-                                                "the replica did not report its status: "
-                                                        + failure)));
+                status.toCompletableFuture()
+                        .orTimeout(STATUS_SECONDS, TimeUnit.SECONDS)
+                        .exceptionally(otherwise));
     }
 
     /**
@@ -266,13 +280,11 @@ public final class HostedGroup<C, R> {
         if (here == null || !(here.serving() instanceof ServingState.NotServing)) {
             return CompletableFuture.completedFuture(false);
         }
-        return callbacks.deliver(
+        return inTime(
                 here.cluster()
                         .thenApply(all -> all.stream().map(ReplicaStatus::replicaRole).toList())
-                        .thenApply(GroupReadiness::isNew)
-                        .toCompletableFuture()
-                        .orTimeout(STATUS_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                        .exceptionally(failure -> false));
+                        .thenApply(GroupReadiness::isNew),
+                failure -> false);
     }
 
     /**
@@ -282,16 +294,27 @@ public final class HostedGroup<C, R> {
      * the command was sent.
      */
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
-        return request(within, (here, left) -> submit(here, command, left));
+        return submit(command, Map.of(), within);
     }
 
-    private CompletionStage<Outcome<R>> submit(GroupHandle<C, R> here, C command, Duration within) {
-        GroupSession<C, R> used = session(here, Optional.empty());
-        return used.submit(command, within)
+    /** Submits a command with metadata: see {@link GroupHandle#submit(Object, Map, Duration)}. */
+    public CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
+        Deadline deadline = Deadline.after(within);
+        return traces.submit(
+                command,
+                metadata,
+                all -> request(deadline, here -> submit(here, command, all, deadline)));
+    }
+
+    private CompletionStage<Outcome<R>> submit(
+            GroupHandle<C, R> here, C command, Metadata metadata, Deadline deadline) {
+        SessionRequester<C, R> used = session(here, null);
+        return used.submit(command, metadata, deadline)
                 .thenCompose(
                         outcome ->
                                 hasExpired(outcome)
-                                        ? session(here, Optional.of(used)).submit(command, within)
+                                        ? session(here, used).submit(command, metadata, deadline)
                                         : CompletableFuture.completedFuture(outcome));
     }
 
@@ -302,17 +325,19 @@ public final class HostedGroup<C, R> {
     }
 
     /** The session on that actor system. Opens another one if the current one has expired. */
-    private synchronized GroupSession<C, R> session(
-            GroupHandle<C, R> here, Optional<GroupSession<C, R>> expired) {
-        boolean usable = session.isPresent() && sessionHandle == here;
-        if (!usable || session.equals(expired)) session = Optional.of(here.session());
+    private synchronized SessionRequester<C, R> session(
+            GroupHandle<C, R> here, SessionRequester<C, R> expired) {
+        if (sessionHandle != here || session == expired) {
+            session = (SessionRequester<C, R>) here.session();
+        }
         sessionHandle = here;
-        return session.get();
+        return session;
     }
 
     /** Like {@link GroupHandle#query}. Also waits while this node is not a cluster member. */
     public CompletionStage<Outcome<R>> query(C query, Duration within) {
-        return request(within, (here, left) -> here.query(query, left));
+        Deadline deadline = Deadline.after(within);
+        return request(deadline, here -> here.query(query, deadline.left()));
     }
 
     /**
@@ -321,30 +346,22 @@ public final class HostedGroup<C, R> {
      * IllegalStateException} when the host is closed.
      */
     public CompletionStage<GroupHandle<C, R>> handle() {
-        return callbacks.deliver(
-                unlessEnded(handle)
-                        .thenApply(
-                                here ->
-                                        here.orElseThrow(
-                                                () ->
-                                                        new IllegalStateException(
-                                                                unavailableReason()))));
+        Supplier<RuntimeException> closed = () -> new IllegalStateException(unavailableReason());
+        return callbacks.deliver(unlessEnded(handle).thenApply(here -> here.orElseThrow(closed)));
     }
 
     /** Retries on the next actor system if the current one rejects the request and is replaced. */
     private CompletionStage<Outcome<R>> request(
-            Duration within,
-            BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> send) {
-        long end = System.nanoTime() + within.toNanos();
+            Deadline deadline, Function<GroupHandle<C, R>, CompletionStage<Outcome<R>>> send) {
         CompletableFuture<GroupHandle<C, R>> used = handle;
-        return requestAt(used, end, send)
+        return callbacks
+                .until(deadline, callbacks.deliver(unlessEnded(used)), Optional.empty())
+                .thenCompose(here -> here.map(send).orElseGet(this::rejectedAsUnavailable))
                 .thenCompose(
-                        outcome -> {
-                            long leftNanos = end - System.nanoTime();
-                            return isNotServing(outcome) && leftNanos > 0 && isReplaced(used)
-                                    ? request(Duration.ofNanos(leftNanos), send)
-                                    : CompletableFuture.completedFuture(withCause(outcome));
-                        });
+                        outcome ->
+                                isNotServing(outcome) && !deadline.isOver() && isReplaced(used)
+                                        ? request(deadline, send)
+                                        : CompletableFuture.completedFuture(withCause(outcome)));
     }
 
     /** Adds the failure of this node's replica, if any, to a {@code NotServing} rejection. */
@@ -369,32 +386,7 @@ public final class HostedGroup<C, R> {
         return used != handle && !isClosing.getAsBoolean();
     }
 
-    private CompletionStage<Outcome<R>> requestAt(
-            CompletableFuture<GroupHandle<C, R>> used,
-            long end,
-            BiFunction<GroupHandle<C, R>, Duration, CompletionStage<Outcome<R>>> send) {
-        Outcome<R> noResponse = new Outcome.Unknown<>("this node left its cluster meanwhile");
-        return callbacks
-                .deliver(
-                        unlessEnded(used)
-                                .completeOnTimeout(
-                                        Optional.empty(),
-                                        end - System.nanoTime(),
-                                        TimeUnit.NANOSECONDS))
-                .thenCompose(
-                        here -> {
-                            if (here.isEmpty()) return rejectedAsUnavailable();
-                            Duration left = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
-                            long limit = left.plus(RESPONSE_GRACE).toNanos();
-                            return callbacks.completeOnTimeout(
-                                    send.apply(here.get(), left).toCompletableFuture().copy(),
-                                    noResponse,
-                                    limit);
-                        });
-    }
-
     private CompletionStage<Outcome<R>> rejectedAsUnavailable() {
-        Rejection rejection = new Rejection.NotServing(unavailableReason());
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
+        return Requester.rejected(new Rejection.NotServing(unavailableReason()));
     }
 }

@@ -32,7 +32,6 @@ public final class KeyExpiry {
 
     private final StateMachine<Suite.State, SuiteCommand, SuiteReply> machine =
             Suite.seenIn(this::onState);
-    private final AtomicBoolean checkScheduled = new AtomicBoolean();
     private volatile Optional<Suite.State> lastState = Optional.empty();
     private volatile long dueMillis = Long.MAX_VALUE;
     private volatile ClockReading last = new ClockReading(0, 0, 0);
@@ -41,7 +40,7 @@ public final class KeyExpiry {
     /** How far this node's wall clock was ahead of the replicated clock, when it last led. */
     private volatile long wallAheadMillis;
 
-    private volatile Optional<Runnable> scheduleCheck = Optional.empty();
+    private volatile Optional<Checks> checks = Optional.empty();
 
     /** The steady time of a command, the sum of the steps before it, and when it was applied. */
     private record ClockReading(long steadyMillis, long stepsMillis, long atNanos) {
@@ -82,37 +81,46 @@ public final class KeyExpiry {
             long steady = context.steadyMillis();
             last = new ClockReading(steady, context.timeMillis() - steady, System.nanoTime());
         }
-        checkSoon();
-    }
-
-    /** Schedules a check if there are leased keys, and no check is scheduled yet. */
-    private void checkSoon() {
-        Optional<Runnable> check = scheduleCheck;
-        if (check.isEmpty() || dueMillis == Long.MAX_VALUE) return;
-        if (checkScheduled.compareAndSet(false, true)) check.get().run();
+        checks.ifPresent(Checks::schedule);
     }
 
     /**
      * Starts checking for expired keys, until the actor system terminates. Every node that hosts
-     * the group calls it, once.
+     * the group calls it, once for each of its actor systems.
      *
      * @param group this node's handle of the group that runs {@link #machine}
      */
     public void keep(ActorSystem<?> system, GroupHandle<SuiteCommand, SuiteReply> group) {
         clockOffsetMillis = Settings.of(system.settings().config()).clockOffset().toMillis();
-        Runnable check =
-                () -> {
-                    checkScheduled.set(false);
-                    if (steadyMillis() >= dueMillis) expire(group);
-                    checkSoon();
-                };
-        scheduleCheck =
-                Optional.of(
-                        () ->
-                                system.scheduler()
-                                        .scheduleOnce(
-                                                CHECK_INTERVAL, check, system.executionContext()));
-        checkSoon();
+        Checks started = new Checks(system, group);
+        checks = Optional.of(started);
+        started.schedule();
+    }
+
+    /** The checks on one actor system. */
+    private final class Checks {
+        private final ActorSystem<?> system;
+        private final GroupHandle<SuiteCommand, SuiteReply> group;
+        private final AtomicBoolean scheduled = new AtomicBoolean();
+
+        Checks(ActorSystem<?> system, GroupHandle<SuiteCommand, SuiteReply> group) {
+            this.system = system;
+            this.group = group;
+        }
+
+        /** Schedules a check if there are leased keys, and no check is scheduled yet. */
+        void schedule() {
+            // The replica of the next actor system may apply entries before keep is called again.
+            if (dueMillis == Long.MAX_VALUE || system.whenTerminated().isCompleted()) return;
+            if (!scheduled.compareAndSet(false, true)) return;
+            system.scheduler().scheduleOnce(CHECK_INTERVAL, this::check, system.executionContext());
+        }
+
+        private void check() {
+            scheduled.set(false);
+            if (steadyMillis() >= dueMillis) expire(group);
+            schedule();
+        }
     }
 
     /** A failed attempt is repeated, because the keys stay due until they are gone. */

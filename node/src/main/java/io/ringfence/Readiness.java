@@ -47,7 +47,7 @@ public record Readiness(boolean ready, String reason) {
             return Optional.of(
                     "the group serves, but the replica here has no vote yet: it is " + name);
         }
-        Optional<String> halted = status.rules().flatMap(RulesStatus::halted);
+        Optional<String> halted = status.versions().flatMap(VersionStatus::halted);
         if (halted.isPresent()) return halted;
         boolean behind = serving.isAheadOf(status.last());
         if (status.resync().isPresent() || behind) {

@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.config.ConfigLists;
 import io.ringfence.internal.config.GuestConfig;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -70,32 +72,53 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     private final HostedGroup<C, R> main;
     private final List<HostedGroup<?, ?>> all = new ArrayList<>();
     private final Optional<MeterRegistry> metrics;
+    private final ObservationRegistry observations;
     private final Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems;
     private final Config settings;
+    private final NodePlace place;
     private final DataDirectory directory;
     private final NodeDatabase database;
     private final NodeRuntime runtime;
-    private final Thread runner = new Thread(this::run, "ringfence-host");
+    private final NodeProgram program;
+    private final Thread runner;
     private final ShutdownSequence shutdown;
     private volatile ActorSystem<?> system;
 
-    private ReplicaHost(ReplicaSetup<C, R> setup, Config settings, DataDirectory directory) {
-        boolean hook = settings.getBoolean("ringfence.shutdown-hook");
-        this.shutdown =
-                hook ? ShutdownSequence.withHook(runner) : ShutdownSequence.withoutHook(runner);
-        this.main = new HostedGroup<>(setup.group(), shutdown::requested);
+    /**
+     * @param server creates the program of the standalone server; empty for an application
+     */
+    private ReplicaHost(
+            ReplicaSetup<C, R> setup,
+            Config settings,
+            Optional<Function<ReplicaHost<C, R>, NodeProgram>> server) {
         this.metrics = setup.metrics();
-        all.add(main);
-        setup.further().forEach(group -> all.add(new HostedGroup<>(group, shutdown::requested)));
-        setup.outboxes().forEach(delivery -> all.forEach(delivery::addTo));
+        this.observations = setup.observations();
         this.systems = setup.systems();
         this.settings = settings;
-        this.directory = directory;
+        this.main = new HostedGroup<>(setup.group(), this::isClosing, observations);
+        all.add(main);
+        setup.further()
+                .forEach(group -> all.add(new HostedGroup<>(group, this::isClosing, observations)));
+        setup.outboxes().forEach(delivery -> all.forEach(delivery::addTo));
+        // These throw for an invalid setup, so they precede all that would have to be released.
+        this.place = place(systems.isEmpty() && server.isEmpty());
+        this.directory = DataDirectory.open(setup.directory(), place.groups(), place.replica());
         this.database = new NodeDatabase(directory, setup.database(), settings);
-        this.runtime = new NodeRuntime(place(), database, shutdown, new Program());
+        this.runner =
+                server.isPresent()
+                        ? Thread.currentThread()
+                        : new Thread(this::run, "ringfence-host");
+        boolean hook = server.isPresent() || settings.getBoolean("ringfence.shutdown-hook");
+        this.shutdown =
+                hook ? ShutdownSequence.withHook(runner) : ShutdownSequence.withoutHook(runner);
+        this.program = server.map(of -> of.apply(this)).orElseGet(Program::new);
+        this.runtime =
+                new NodeRuntime(
+                        place, database, shutdown, program, this::startGroups, this::unavailable);
     }
 
-    private NodePlace place() {
+    /** {@code ownsSeeds} is false if the application or the server decides on the seeds. */
+    private NodePlace place(boolean ownsSeeds) {
         Config address = settings.getConfig("akka.remote.artery.canonical");
         String own = address.getString("hostname") + ":" + address.getString("port");
         List<HostPort> seeds =
@@ -106,9 +129,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
                 Rosters.of(main.description(), replica, settings),
                 replica,
                 own,
-                Rosters.isReader(settings) && systems.isEmpty()
-                        ? NodePlace.othersThan(own, seeds)
-                        : seeds);
+                Rosters.isReader(settings) && ownsSeeds ? NodePlace.othersThan(own, seeds) : seeds);
     }
 
     /** The actor system name in the seed addresses; empty without seeds. */
@@ -171,9 +192,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
                             + " of the group "
                             + group.name());
         }
-        List<String> names = setup.all().stream().map(Group::name).toList();
-        DataDirectory directory = DataDirectory.open(setup.directory(), names, replica);
-        ReplicaHost<C, R> host = new ReplicaHost<>(setup, settings, directory);
+        ReplicaHost<C, R> host = new ReplicaHost<>(setup, settings, Optional.empty());
         try {
             host.runtime.start();
         } catch (RuntimeException e) {
@@ -185,6 +204,32 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         }
         host.runner.start();
         return host;
+    }
+
+    /**
+     * Runs the host of the standalone server on the calling thread, until the process is signalled
+     * to stop, or the replica cannot continue.
+     *
+     * @return whether the host stopped cleanly
+     * @hidden
+     */
+    public static <C, R> boolean serve(
+            ReplicaSetup<C, R> setup, Function<ReplicaHost<C, R>, NodeProgram> server)
+            throws InterruptedException {
+        ReplicaHost<C, R> host = new ReplicaHost<>(setup, settings(setup), Optional.of(server));
+        boolean interrupted = false;
+        try {
+            host.program.open(host.directory.path());
+            host.runtime.startInOrder();
+            return host.runtime.run();
+        } catch (InterruptedException e) {
+            interrupted = true;
+            if (!host.shutdown.requested()) throw e;
+            return true;
+        } finally {
+            host.unavailable("the node is stopping");
+            host.release(interrupted);
+        }
     }
 
     /** Loads the settings, with the data directory, whose disk usage the status pages show. */
@@ -211,6 +256,12 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     /** Calls {@link HostedGroup#submit} on the first group. */
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
         return main.submit(command, within);
+    }
+
+    /** Calls {@link HostedGroup#submit(Object, Map, Duration)} on the first group. */
+    public CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
+        return main.submit(command, metadata, within);
     }
 
     /** Calls {@link HostedGroup#query} on the first group. */
@@ -268,18 +319,18 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         return system;
     }
 
-    /** Starts the groups on each actor system. */
+    /** The program of an application, whose nodes are its seeds. */
     private final class Program implements NodeProgram {
         @Override
         public Config settings(List<HostPort> seeds) {
-            if (isGuest()) return settings;
+            if (suppliesSystem()) return settings;
             String start = "akka://ringfence@";
             List<String> names = seeds.stream().map(seed -> start + seed).toList();
             return ConfigLists.with(settings, SEEDS, names);
         }
 
         @Override
-        public boolean isGuest() {
+        public boolean suppliesSystem() {
             return systems.isPresent();
         }
 
@@ -303,21 +354,24 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
         @Override
         public List<HostPort> nodes() {
-            return place().seeds();
+            return place.seeds();
         }
+    }
 
-        /** Requests wait until there is a handle again. */
-        @Override
-        public void unavailable(String reason) {
-            all.forEach(each -> each.unavailable(new ServingState.NotServing(reason)));
-        }
+    private void startGroups(ActorSystem<?> next) {
+        system = next;
+        metrics.ifPresent(Ringfence.get(next)::metrics);
+        Ringfence.get(next).observations(observations);
+        all.forEach(each -> each.start(next));
+    }
 
-        @Override
-        public void startGroups(ActorSystem<?> next) {
-            system = next;
-            metrics.ifPresent(Ringfence.get(next)::metrics);
-            all.forEach(each -> each.start(next));
-        }
+    private boolean isClosing() {
+        return shutdown.requested();
+    }
+
+    /** Requests wait until there is a handle again. */
+    private void unavailable(String reason) {
+        all.forEach(each -> each.unavailable(new ServingState.NotServing(reason)));
     }
 
     private void run() {
@@ -335,8 +389,9 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     }
 
     private void release(boolean interrupted) {
-        all.forEach(HostedGroup::end);
         try {
+            program.close();
+            all.forEach(HostedGroup::end);
             database.close();
             directory.close();
             // A database that was being started would keep running.

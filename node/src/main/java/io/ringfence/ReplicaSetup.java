@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.internal.runtime.HostPort;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * @param further the other groups that have a replica on this node
  * @param metrics the registry for the metrics of all groups
  * @param outboxes the handlers of outboxes
+ * @param observations the registry for traces
  */
 public record ReplicaSetup<C, R>(
         Group<?, C, R> group,
@@ -37,7 +39,8 @@ public record ReplicaSetup<C, R>(
         Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems,
         List<Group<?, ?, ?>> further,
         Optional<MeterRegistry> metrics,
-        List<Delivery<?, ?, ?>> outboxes) {
+        List<Delivery<?, ?, ?>> outboxes,
+        ObservationRegistry observations) {
     /** The handler of an outbox, for the group with that state machine. */
     public record Delivery<D, E, A>(EventSourced<?, D, E, A> machine, Outbox<E, D> outbox) {
         boolean isFor(Group<?, ?, ?> group) {
@@ -53,6 +56,28 @@ public record ReplicaSetup<C, R>(
     public ReplicaSetup {
         further = List.copyOf(further);
         outboxes = List.copyOf(outboxes);
+    }
+
+    /** Creates a setup without traces. */
+    public ReplicaSetup(
+            Group<?, C, R> group,
+            Path directory,
+            Config overrides,
+            Optional<Database> database,
+            Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems,
+            List<Group<?, ?, ?>> further,
+            Optional<MeterRegistry> metrics,
+            List<Delivery<?, ?, ?>> outboxes) {
+        this(
+                group,
+                directory,
+                overrides,
+                database,
+                systems,
+                further,
+                metrics,
+                outboxes,
+                ObservationRegistry.NOOP);
     }
 
     /** Creates a setup without outbox handlers. */
@@ -138,7 +163,15 @@ public record ReplicaSetup<C, R>(
     /** Replaces the overrides with the given settings. */
     public ReplicaSetup<C, R> withOverrides(Config settings) {
         return new ReplicaSetup<>(
-                group, directory, settings, database, systems, further, metrics, outboxes);
+                group,
+                directory,
+                settings,
+                database,
+                systems,
+                further,
+                metrics,
+                outboxes,
+                observations);
     }
 
     /**
@@ -154,7 +187,8 @@ public record ReplicaSetup<C, R>(
                 systems,
                 further,
                 metrics,
-                outboxes);
+                outboxes,
+                observations);
     }
 
     /**
@@ -174,7 +208,8 @@ public record ReplicaSetup<C, R>(
                 Optional.of(creating),
                 further,
                 metrics,
-                outboxes);
+                outboxes,
+                observations);
     }
 
     /**
@@ -189,7 +224,15 @@ public record ReplicaSetup<C, R>(
         List<Group<?, ?, ?>> more = new ArrayList<>(further);
         more.add(another);
         return new ReplicaSetup<>(
-                group, directory, overrides, database, systems, more, metrics, outboxes);
+                group,
+                directory,
+                overrides,
+                database,
+                systems,
+                more,
+                metrics,
+                outboxes,
+                observations);
     }
 
     /**
@@ -205,7 +248,15 @@ public record ReplicaSetup<C, R>(
                 systems,
                 further,
                 Optional.of(registry),
-                outboxes);
+                outboxes,
+                observations);
+    }
+
+    /** Traces commands from {@code submit} to the outboxes: see {@link Ringfence#observations}. */
+    public ReplicaSetup<C, R> withObservations(ObservationRegistry registry) {
+        return new ReplicaSetup<>(
+                group, directory, overrides, database, systems, further, metrics, outboxes,
+                registry);
     }
 
     /**
@@ -236,7 +287,15 @@ public record ReplicaSetup<C, R>(
         List<Delivery<?, ?, ?>> more = new ArrayList<>(outboxes);
         more.add(delivery);
         return new ReplicaSetup<>(
-                group, directory, overrides, database, systems, further, metrics, more);
+                group,
+                directory,
+                overrides,
+                database,
+                systems,
+                further,
+                metrics,
+                more,
+                observations);
     }
 
     /** Returns all groups that this node hosts. */

@@ -34,12 +34,13 @@ import java.util.Optional;
  * @param members the members of the group as its log names them, with the entry that changed them
  *     last; empty before it is in any group
  * @param process the status of its node's process; empty if never reported
- * @param rules its state machine versions; empty if never reported
+ * @param rules deprecated: use {@link #versions}
  * @param snapshotFailure why its latest snapshot failed; empty once a later snapshot has succeeded
  * @param effects its timers and outboxes; empty in a group that has never used either. It may also
  *     be empty if none is waiting, and the node has neither {@code onTimer} nor an outbox handler
  * @param clock the clocks of the group; empty unless this replica leads, and a majority responds
  */
+@SuppressWarnings("deprecation") // the released components cannot change
 public record ReplicaStatus(
         String node,
         String group,
@@ -66,13 +67,26 @@ public record ReplicaStatus(
         long ageMillis,
         Optional<NamedMembers> members,
         Optional<ProcessStatus> process,
-        Optional<RulesStatus> rules,
+        @Deprecated Optional<RulesStatus> rules,
         Optional<SnapshotFailure> snapshotFailure,
         Optional<EffectsStatus> effects,
         Optional<ClockStatus> clock) {
     /** The {@link #role} as an enum. */
     public ReplicaRole replicaRole() {
         return ReplicaRole.of(role);
+    }
+
+    /** Its state machine versions and data formats; empty if never reported. */
+    public Optional<VersionStatus> versions() {
+        return rules.map(
+                r ->
+                        new VersionStatus(
+                                r.known(),
+                                r.version(),
+                                r.oldest(),
+                                r.halted(),
+                                r.knownFormat(),
+                                r.format()));
     }
 
     /** How full its node's heap is; empty if the node did not respond, or runs an earlier build. */

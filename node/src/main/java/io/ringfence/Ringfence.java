@@ -3,27 +3,38 @@ package io.ringfence;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import com.typesafe.config.Config;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
+import io.ringfence.api.internal.FactoryId;
 import io.ringfence.internal.NodeGroups;
 import java.util.Optional;
 
 /**
- * Replicated state machines on an Akka cluster.
+ * The Akka extension that runs the replicas of an actor system. Most applications use {@link
+ * ReplicaHost} instead. Only a host protects against a split Akka cluster: a node that finds itself
+ * in a separate cluster leaves it and joins the right one, and no group is bootstrapped while
+ * another seed may already have it.
+ *
+ * <p>Without a host, you need a host's settings, a database that you run, and some types that are
+ * documented only in the sources. A lock prevents a second process from running the same replica:
  *
  * <pre>{@code
- * var config = Journal.configure(RingfenceConfig.load(overrides), database, "registry", r1);
- * var system = ActorSystem.create(behavior, "app", config);
- * var registry = Ringfence.get(system)
- *         .init(Group.of("registry", Registry.machine()).withVoters("r1", "r2", "r3"));
- * registry.submit(new Put("k", bytes), Duration.ofSeconds(3));
+ * Config settings = RingfenceConfig.load(ConfigFactory.parseString("ringfence.replica = r1"));
+ * Database database = new Database("jdbc:postgresql://127.0.0.1/r1", "ringfence", "secret");
+ * SessionLock lock = SessionLock.take(database, settings, "registry", ReplicaId.of("r1"));
+ * Schema.prepare(database);
+ * Config config = Journal.configure(settings, database);
+ * var setup = ActorSystemSetup.create(BootstrapSetup.create(config), new OwnershipSetup(lock));
+ * ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "ringfence", setup);
+ * GroupHandle<RegistryCommand, RegistryReply> registry = Ringfence.get(system).init(group);
  * }</pre>
  *
- * <p>{@link ReplicaSetup} does all that for you, and starts another actor system when it has to.
+ * <p>The actor system terminates when the cluster has downed this node. {@link #afterwards} then
+ * reports whether to start a new one.
  */
 public final class Ringfence implements Extension {
-    private static final ExtensionId<Ringfence> ID = new Id();
+    private static final FactoryId<Ringfence> ID = new FactoryId<>(Ringfence::new);
 
     private final NodeGroups nodeGroups;
 
@@ -72,6 +83,15 @@ public final class Ringfence implements Extension {
         return this;
     }
 
+    /**
+     * Observes commands and the calls of outbox handlers in that registry, so that a tracer can
+     * follow them from node to node. Call it before {@link #init}, on every node. Thread-safe.
+     */
+    public Ringfence observations(ObservationRegistry registry) {
+        nodeGroups.observations(registry);
+        return this;
+    }
+
     /** What an application should do after its actor system has terminated. */
     public enum Afterwards {
         /** Create another actor system, which rejoins the cluster with the same replica. */
@@ -100,12 +120,5 @@ public final class Ringfence implements Extension {
         boolean incompatible =
                 reason.equals(CoordinatedShutdown.incompatibleConfigurationDetectedReason());
         return incompatible || reason instanceof Poisoned ? Afterwards.FAIL : Afterwards.END;
-    }
-
-    private static final class Id extends ExtensionId<Ringfence> {
-        @Override
-        public Ringfence createExtension(ActorSystem<?> system) {
-            return new Ringfence(system);
-        }
     }
 }

@@ -1,2 +1,2 @@
-/** Hosts replicas in an Akka cluster. Start with {@link io.ringfence.ReplicaHost}. */
+/** Hosts replicas in an Akka cluster; start with {@link io.ringfence.ReplicaHost}. */
 package io.ringfence;

@@ -49,7 +49,7 @@ class AddedGroupTest {
     void onlyAGroupThatIsStillToBeBootstrappedMakesANodeLeave() {
         IsolationMonitor monitor = monitor();
         add(here, "r1");
-        assertThat(ReachabilityState.of(here.system()).isFounding()).isTrue();
+        assertThat(ReachabilityState.of(here.system()).foundingGroups()).isNotEmpty();
         for (int second : List.of(0, 10, 20)) {
             assertThat(monitor.reasonToLeave(seconds(second))).isEmpty();
         }

@@ -4,9 +4,6 @@ import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Codec;
@@ -21,15 +18,14 @@ import io.ringfence.protocol.Index;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -37,21 +33,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Application code that blocks, on a node whose groups share one thread. */
 class BlockingCallbackTest {
-    private static final Logger LOG = (Logger) LoggerFactory.getLogger(SlowCallLog.class);
-    private static final Queue<String> LINES = new ConcurrentLinkedQueue<>();
-    private static final Codec<String, Long> CODEC = new Counter().codec();
+    @AutoClose
+    private static final CapturedLog LOG = new CapturedLog(SlowCallLog.class.getName(), Level.WARN);
 
-    private static final AppenderBase<ILoggingEvent> APPENDER =
-            new AppenderBase<>() {
-                @Override
-                protected void append(ILoggingEvent event) {
-                    LINES.add(event.getFormattedMessage());
-                }
-            };
+    private static final Codec<String, Long> CODEC = new Counter().codec();
 
     private static volatile CompletableFuture<Void> machineGate;
     private static TestNode node;
@@ -59,10 +47,6 @@ class BlockingCallbackTest {
 
     @BeforeAll
     static void start() {
-        APPENDER.start();
-        LOG.addAppender(APPENDER);
-        LOG.setLevel(Level.WARN);
-        LOG.setAdditive(false);
         Config settings =
                 ConfigFactory.parseString(
                         """
@@ -87,9 +71,6 @@ class BlockingCallbackTest {
 
     @AfterAll
     static void stop() {
-        LOG.detachAppender(APPENDER);
-        LOG.setLevel(null);
-        LOG.setAdditive(true);
         node.close();
     }
 
@@ -245,7 +226,7 @@ class BlockingCallbackTest {
             nanos.set(Duration.ofSeconds(second).toNanos());
             log.running(Thread.currentThread(), "apply", second * 1_000);
         }
-        assertThat(LINES)
+        assertThat(LOG.lines())
                 .filteredOn(line -> line.startsWith("group limited"))
                 .satisfiesExactly(
                         first -> assertThat(first).contains("after 1000 ms"),
@@ -253,6 +234,7 @@ class BlockingCallbackTest {
     }
 
     private static void awaitLine(String... parts) {
-        node.await(() -> assertThat(LINES).anySatisfy(line -> assertThat(line).contains(parts)));
+        node.await(
+                () -> assertThat(LOG.lines()).anySatisfy(line -> assertThat(line).contains(parts)));
     }
 }

@@ -9,7 +9,6 @@ import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Rejection;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -211,11 +210,7 @@ class ChangedMembersTest {
     }
 
     private static void awaitRemoved(TestNode node) {
-        node.system()
-                .getWhenTerminated()
-                .toCompletableFuture()
-                .orTimeout(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .join();
+        node.awaitEnd();
         assertThat(CoordinatedShutdown.get(node.system()).getShutdownReason().orElseThrow())
                 .isInstanceOf(Removed.class);
         assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.END);

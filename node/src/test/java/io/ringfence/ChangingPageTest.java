@@ -223,7 +223,7 @@ class ChangingPageTest {
     }
 
     private String halted(String replica, String group) {
-        return status(replica, group).rules().flatMap(RulesStatus::halted).orElse("");
+        return status(replica, group).versions().flatMap(VersionStatus::halted).orElse("");
     }
 
     private ReplicaStatus status(String replica, String group) {

@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import static io.ringfence.GroupNode.done;
+import static io.ringfence.TestMember.done;
 import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,7 +50,7 @@ class ClockStepTest {
 
     @AfterEach
     void stop() {
-        nodes.forEach(GroupNode::close);
+        TestMember.closeAll(nodes);
     }
 
     /** Returns the leader, whose clock is a day ahead of the group's. */
@@ -59,9 +59,9 @@ class ClockStepTest {
         add(new GroupNode<>("r2", Disk.empty(), group, "")).join(r1.join(r1));
         r1.await(
                 () ->
-                        assertThat(r1.status().rules().map(RulesStatus::format))
+                        assertThat(r1.status().versions().map(VersionStatus::format))
                                 .contains(SteadyTime.FORMAT));
-        done(r1.group.transfer("r1", TIMEOUT));
+        r1.takeOver();
         return r1;
     }
 
@@ -71,7 +71,7 @@ class ClockStepTest {
     }
 
     private static void step(GroupNode<?, ?> leader) {
-        done(leader.group.change(MemberChange.remove("r2"), Optional.empty(), TIMEOUT));
+        done(leader.group().change(MemberChange.remove("r2"), Optional.empty(), TIMEOUT));
     }
 
     /** The step is before the snapshot, so the replica does not apply it again. */
@@ -88,9 +88,9 @@ class ClockStepTest {
         KeyExpiry expiry = new KeyExpiry();
         var observed = Group.of(GroupNode.GROUP, expiry.machine()).withVoters("r1", "r2");
         GroupNode<SuiteCommand, SuiteReply> node = start(observed, group);
-        expiry.keep(node.system, node.group);
-        EntryId token = ((Granted) node.submit(new Acquire("job", "a", TTL_MILLIS))).token();
-        node.submit(new PutEphemeral(new Put("key", new byte[] {1}), "job", token));
+        expiry.keep(node.system(), node.group());
+        EntryId token = ((Granted) node.write(new Acquire("job", "a", TTL_MILLIS))).token();
+        node.write(new PutEphemeral(new Put("key", new byte[] {1}), "job", token));
         EntryId session = node.openSession();
         long before = millis(node);
         assertThat(before).isLessThan(System.currentTimeMillis() + DAY_MILLIS / 2);
@@ -105,16 +105,16 @@ class ClockStepTest {
         assertHeld(again, session, 2);
 
         // The key still ends with its lease, although nothing else is written.
-        again.submit(new Renew("job", token, OptionalLong.of(300)));
+        again.write(new Renew("job", token, OptionalLong.of(300)));
         again.await(() -> assertThat(key(again)).isInstanceOf(RegistryReply.NotFound.class));
     }
 
     private static long millis(GroupNode<SuiteCommand, SuiteReply> node) {
-        return ((Taken) node.submit(new Take(1))).first() / 1_000;
+        return ((Taken) node.write(new Take(1))).first() / 1_000;
     }
 
     private static SuiteReply key(GroupNode<SuiteCommand, SuiteReply> node) {
-        return done(node.group.query(new Get("key"), Consistency.LOCAL, TIMEOUT));
+        return done(node.group().query(new Get("key"), Consistency.LOCAL, TIMEOUT));
     }
 
     private static void assertHeld(
@@ -136,8 +136,8 @@ class ClockStepTest {
         GroupNode<Alarms.Command, Alarms.Counts> node = start(group, group);
         long now = System.currentTimeMillis();
         EntryId session = node.openSession();
-        node.submit(new Alarms.Schedule("due", 1, now + DAY_MILLIS / 2));
-        node.submit(new Alarms.Schedule("later", 1, now + 2 * DAY_MILLIS));
+        node.write(new Alarms.Schedule("due", 1, now + DAY_MILLIS / 2));
+        node.write(new Alarms.Schedule("later", 1, now + 2 * DAY_MILLIS));
         assertThat(node.submit(session, 1, new Alarms.Note("note")).orElseThrow().of("d")).isZero();
 
         step(node);

@@ -3,14 +3,11 @@ package io.ringfence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.CoordinatedShutdown;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.ringfence.api.Outcome;
-import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -49,20 +46,17 @@ class ClusterTest {
 
     /** Waits until every replica has applied what that one has. */
     private void awaitEqual(TestNode of) {
-        TestProbe<ServingState> patience = of.serving();
-        patience.awaitAssert(
-                TestNode.TIMEOUT,
+        of.await(
                 () -> {
                     List<ReplicaStatus> all = of.cluster();
                     assertThat(all).extracting(ReplicaStatus::reachable).containsOnly(true);
                     assertThat(all.stream().map(ReplicaStatus::appliedIndex).distinct()).hasSize(1);
                     assertThat(all.stream().map(ReplicaStatus::last).distinct()).hasSize(1);
-                    return null;
                 });
     }
 
     @Test
-    void anyNodeTakesRequests() {
+    void anyNodeTakesRequestsAndAnUnreachableOneShowsItsLastKnownStatus() {
         assertThat(nodes.get(1).done("2")).isEqualTo(3);
         assertThat(nodes.get(2).done("3")).isEqualTo(6);
         for (TestNode node : nodes) assertThat(node.get()).isEqualTo(6);
@@ -70,6 +64,14 @@ class ClusterTest {
         assertThat(nodes.get(2).cluster())
                 .extracting(ReplicaStatus::role)
                 .containsExactly("leader", "follower", "follower");
+
+        assertThat(nodes.get(1).cluster()).extracting(ReplicaStatus::reachable).containsOnly(true);
+        nodes.get(2).close();
+        List<ReplicaStatus> all = nodes.get(1).cluster();
+        assertThat(all).extracting(ReplicaStatus::replica).containsExactly("r1", "r2", "r3");
+        assertThat(all).extracting(ReplicaStatus::reachable).containsExactly(true, true, false);
+        assertThat(all.get(2).ageMillis()).isPositive();
+        assertThat(all.get(2).role()).isEqualTo("follower");
     }
 
     @Test
@@ -86,7 +88,7 @@ class ClusterTest {
 
     @Test
     @DisplayName("L14 while the leader leaves every command is done once")
-    void aLeaderThatLeavesLosesNothing() throws Exception {
+    void aLeaderThatLeavesLosesNothing() {
         List<CompletableFuture<Outcome<Long>>> outcomes = new ArrayList<>();
         Runnable more =
                 () -> {
@@ -99,7 +101,7 @@ class ClusterTest {
         more.run();
         CoordinatedShutdown.get(nodes.get(0).system()).runAll(CoordinatedShutdown.jvmExitReason());
         more.run();
-        awaitEnd(nodes.get(0));
+        nodes.get(0).awaitEnd();
         more.run();
         for (CompletableFuture<Outcome<Long>> outcome : outcomes) {
             assertThat(outcome.join()).isInstanceOf(Outcome.Done.class);
@@ -108,20 +110,9 @@ class ClusterTest {
     }
 
     @Test
-    void anUnreachableReplicaShowsItsLastKnownStatus() {
-        assertThat(nodes.get(1).cluster()).extracting(ReplicaStatus::reachable).containsOnly(true);
-        nodes.get(2).close();
-        List<ReplicaStatus> all = nodes.get(1).cluster();
-        assertThat(all).extracting(ReplicaStatus::replica).containsExactly("r1", "r2", "r3");
-        assertThat(all).extracting(ReplicaStatus::reachable).containsExactly(true, true, false);
-        assertThat(all.get(2).ageMillis()).isPositive();
-        assertThat(all.get(2).role()).isEqualTo("follower");
-    }
-
-    @Test
-    void aDownedNodeStopsAndRejoins() throws Exception {
+    void aDownedNodeStopsAndRejoins() {
         nodes.get(1).down(nodes.get(0));
-        awaitEnd(nodes.get(0));
+        nodes.get(0).awaitEnd();
         assertThat(Ringfence.afterwards(nodes.get(0).system()))
                 .isEqualTo(Ringfence.Afterwards.REJOIN);
         restart(0, 1);
@@ -133,7 +124,7 @@ class ClusterTest {
     @DisplayName(
             "L12 a local replica that can write its votes but no entries steps down, and another"
                     + " leads")
-    void anotherLeadsWhenTheLocalReplicaCannotAppend() throws Exception {
+    void anotherLeadsWhenTheLocalReplicaCannotAppend() {
         disks.get(0).fail(Integer.MAX_VALUE, Event.EntriesAppended.class);
         nodes.get(1)
                 .await(
@@ -154,21 +145,14 @@ class ClusterTest {
 
     @Test
     @DisplayName("L6 a failed node leaves, and another leads")
-    void anotherLeadsWhenTheLeaderIsPoisoned() throws Exception {
+    void anotherLeadsWhenTheLeaderIsPoisoned() {
         disks.get(0).failPermanently();
         // The others store the entry, but the leader may not receive their acknowledgements.
         assertThat(nodes.get(1).submit("0")).isNotInstanceOf(Outcome.Rejected.class);
-        awaitEnd(nodes.get(0));
+        nodes.get(0).awaitEnd();
         assertThat(Ringfence.afterwards(nodes.get(0).system()))
                 .isEqualTo(Ringfence.Afterwards.FAIL);
         assertThat(nodes.get(1).get()).isEqualTo(1);
         assertThat(nodes.get(1).done("2")).isEqualTo(3);
-    }
-
-    private static void awaitEnd(TestNode node) throws Exception {
-        node.system()
-                .getWhenTerminated()
-                .toCompletableFuture()
-                .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

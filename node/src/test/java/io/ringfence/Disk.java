@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -43,7 +44,7 @@ public final class Disk {
 
     /** A disk that no other test has. */
     public static Disk empty() {
-        return DISKS.computeIfAbsent("disk-" + DISKS.size() + "-" + System.nanoTime(), Disk::new);
+        return DISKS.computeIfAbsent("disk-" + UUID.randomUUID(), Disk::new);
     }
 
     /** A new disk with the current content of this one. */

@@ -7,7 +7,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.internal.membership.GroupNodes;
@@ -42,9 +41,10 @@ class EarlyMessagesTest {
     @ValueSource(strings = {"shared", "guest"})
     void aGroupReceivesMessagesFromANodeThatSentBeforeItStarted(String mode) throws Exception {
         Config over = ConfigFactory.parseString(SETTINGS.formatted(mode));
-        ActorSystem<Void> node = start("r1", over);
-        ActorSystem<Void> peer = start("r2", over);
-        try {
+        try (TestMember r1 = start("r1", over);
+                TestMember r2 = start("r2", over)) {
+            ActorSystem<Void> node = r1.system();
+            ActorSystem<Void> peer = r2.system();
             String path = node.address() + "/system/" + GroupNodes.nameOf("counter") + "/";
             ActorRef<StatusMessage> status =
                     ActorRefResolver.get(peer).resolveActorRef(path + GroupNodes.STATUS);
@@ -63,16 +63,10 @@ class EarlyMessagesTest {
                     .init(Group.of("counter", new Counter(false)).withVoters("r1", "r2"));
 
             assertThat(reports.receiveMessage(TestNode.TIMEOUT).status().replica()).isEqualTo("r1");
-        } finally {
-            node.terminate();
-            peer.terminate();
-            node.getWhenTerminated().toCompletableFuture().join();
-            peer.getWhenTerminated().toCompletableFuture().join();
         }
     }
 
-    private static ActorSystem<Void> start(String replica, Config over) {
-        return ActorSystem.create(
-                Behaviors.empty(), "test", TestNode.config(replica, Disk.empty(), over));
+    private static TestMember start(String replica, Config over) {
+        return new TestMember(TestNode.config(replica, Disk.empty(), over));
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -35,6 +36,9 @@ class EventSourcedTest {
     private final Map<String, Disk> disks = new HashMap<>();
     private final List<TestNode> nodes = new ArrayList<>();
     private final List<GroupHandle<Order, Long>> stocks = new ArrayList<>();
+
+    /** The states in which a leader or a replica has answered a {@link Count}. */
+    private static final List<State> COUNTED = new CopyOnWriteArrayList<>();
 
     sealed interface Order {}
 
@@ -57,7 +61,10 @@ class EventSourcedTest {
 
         @Override
         public Decision<Changed, Long> decide(State state, Context context, Order order) {
-            if (order instanceof Count c) return Decision.reply(left(state, c.sku()));
+            if (order instanceof Count c) {
+                COUNTED.add(state);
+                return Decision.reply(left(state, c.sku()));
+            }
             long sum =
                     order instanceof Put p
                             ? left(state, p.sku()) + p.amount()
@@ -159,6 +166,19 @@ class EventSourcedTest {
         assertThat(failure(submit(0, new Put("rice", 30)))).isEqualTo("at most 10");
         assertThat(submit(0, new Take("tea", 75)).orElseThrow()).isEqualTo(5);
         awaitEqual();
+    }
+
+    @Test
+    @DisplayName("E8 the leader and its local replica share one state, instead of having two")
+    void theLeaderAndItsLocalReplicaShareOneState() {
+        // After the entry of a session, the replica computes the first write's state itself.
+        for (int i = 0; i < 2; i++) submit(0, new Put("oil", 1)).orElseThrow();
+        COUNTED.clear();
+        submit(0, new Count("oil")).orElseThrow();
+        State ofTheLeader = COUNTED.remove(0);
+
+        stocks.forEach(stock -> outcome(stock.query(new Count("oil"), TestNode.TIMEOUT)));
+        assertThat(COUNTED).anySatisfy(state -> assertThat(state).isSameAs(ofTheLeader));
     }
 
     @Test

@@ -105,14 +105,7 @@ class FailedSnapshotsTest {
     }
 
     private void await(Runnable assertion) {
-        nodes.get(0)
-                .serving()
-                .awaitAssert(
-                        WITHIN,
-                        () -> {
-                            assertion.run();
-                            return null;
-                        });
+        nodes.get(0).await(assertion);
     }
 
     private void awaitSnapshot(EntryId at) {

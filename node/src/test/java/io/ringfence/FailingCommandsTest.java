@@ -269,6 +269,6 @@ class FailingCommandsTest {
     }
 
     private static Optional<String> halted(ReplicaStatus status) {
-        return status.rules().flatMap(RulesStatus::halted);
+        return status.versions().flatMap(VersionStatus::halted);
     }
 }

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
@@ -19,10 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** The disk of the leader, or of a transfer's target, rejects entries for a long time. */
 @Tag("ci")
@@ -40,8 +37,7 @@ class FailingDiskLeaderTest {
 
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
     private final List<TestNode> nodes = new ArrayList<>();
-    private final Logger leaders = (Logger) LoggerFactory.getLogger(LeaderActor.class);
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    @AutoClose private CapturedLog log;
 
     @BeforeEach
     void start() {
@@ -52,22 +48,22 @@ class FailingDiskLeaderTest {
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
         nodes.forEach(node -> node.awaitMembersUp(3));
         nodes.get(0).lead();
-        leaders.setLevel(Level.INFO);
-        leaders.addAppender(log);
-        log.start();
+        log =
+                CapturedLog.of(
+                        LeaderActor.class,
+                        Level.INFO,
+                        nodes.stream().map(TestNode::system).toList());
     }
 
     @AfterEach
     void stop() {
-        leaders.detachAppender(log);
-        leaders.setLevel(null);
         TestNode.closeAll(nodes);
     }
 
     /** The leaders' log lines since the last call. */
     private List<String> newLogLines() {
-        List<String> lines = log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
-        log.list.clear();
+        List<String> lines = List.copyOf(log.lines());
+        log.lines().clear();
         return lines;
     }
 

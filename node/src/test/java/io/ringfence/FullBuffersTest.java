@@ -1,15 +1,9 @@
 package io.ringfence;
 
+import static io.ringfence.TestMember.done;
 import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.Outcome;
@@ -41,28 +35,20 @@ class FullBuffersTest {
     private static final String LONG_KEY = "k".repeat(500);
 
     private final Disk disk = Disk.empty();
-    private ActorSystem<Void> system;
+    private GroupNode<RegistryCommand, RegistryReply> node;
     private GroupHandle<RegistryCommand, RegistryReply> group;
 
     private void start(String settings) {
-        Config over =
-                ConfigFactory.parseString("ringfence { heap.budget = 1 KiB, " + settings + "}");
-        system = ActorSystem.create(Behaviors.empty(), "test", TestNode.config("r1", disk, over));
-        group =
-                Ringfence.get(system)
-                        .init(Group.of("counter", Registry.machine()).withVoters("r1"));
-    }
-
-    private void serve() {
-        Cluster cluster = Cluster.get(system);
-        cluster.manager().tell(Join.create(cluster.selfMember().address()));
+        var registry = Group.of(GroupNode.GROUP, Registry.machine()).withVoters("r1");
+        String small = "heap.budget = 1 KiB, chunk-store.memory-chunk-bytes = 65536, ";
+        node = new GroupNode<>("r1", disk, registry, small + settings);
+        group = node.group();
     }
 
     @AfterEach
     void stop() {
         disk.heal();
-        system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
+        node.close();
     }
 
     private static <T> List<CompletableFuture<T>> times(
@@ -93,11 +79,11 @@ class FullBuffersTest {
         var inSession = times(4, () -> session.submit(LARGE, TIMEOUT));
         assertOverloaded(inSession, "3 commands with 750");
 
-        serve();
+        node.join(node);
         Stream.concat(writes.stream(), inSession.stream()).forEach(CompletableFuture::join);
-        AlarmNode.done(writes.get(0));
-        for (int i = 0; i < 4; i++) AlarmNode.done(group.submit(LARGE, TIMEOUT));
-        AlarmNode.done(session.submit(LARGE, TIMEOUT));
+        done(writes.get(0));
+        for (int i = 0; i < 4; i++) done(group.submit(LARGE, TIMEOUT));
+        done(session.submit(LARGE, TIMEOUT));
     }
 
     @Test
@@ -109,13 +95,13 @@ class FullBuffersTest {
         var reads = times(1_500, () -> group.query(get, Consistency.LOCAL, TIMEOUT));
         var watches = times(1_500, () -> group.changes(keys, Index.of(1), TIMEOUT));
         assertOverloaded(watches, " watches with ");
-        serve();
+        node.join(node);
         reads.forEach(CompletableFuture::join);
         Put put = new Put(LONG_KEY, Payload.EMPTY, Condition.NONE);
         EntryId at =
                 ((Outcome.Done<?>) group.submit(put, TIMEOUT).toCompletableFuture().join()).at();
         watches.forEach(CompletableFuture::join);
-        AlarmNode.done(group.changes(keys, Index.of(1), TIMEOUT));
+        done(group.changes(keys, Index.of(1), TIMEOUT));
 
         disk.hang();
         group.submit(put, TIMEOUT);
@@ -124,43 +110,33 @@ class FullBuffersTest {
         assertOverloaded(waiting, " reads with ");
         disk.heal();
         waiting.forEach(CompletableFuture::join);
-        AlarmNode.done(group.query(get, later, TIMEOUT));
+        done(group.query(get, later, TIMEOUT));
     }
 
     @Test
     @Tag("ci")
     void theLeaderTakesNoMoreThanItsShareOfCommandsThatTimedOut() {
         start("");
-        serve();
-        AlarmNode.done(group.submit(LARGE, TIMEOUT));
+        node.join(node);
+        done(group.submit(LARGE, TIMEOUT));
         disk.hang();
-        await(
+        node.await(
                 () -> {
                     var write = group.submit(LARGE, TIMEOUT.dividedBy(1_000));
                     assertThat(rejection(write)).isInstanceOf(Rejection.Overloaded.class);
                 });
         disk.heal();
-        await(() -> AlarmNode.done(group.submit(LARGE, TIMEOUT)));
-        assertThat(AlarmNode.done(group.snapshot(TIMEOUT)).index().value()).isLessThan(12);
-    }
-
-    private void await(Runnable assertion) {
-        TestProbe.create(system)
-                .awaitAssert(
-                        TIMEOUT,
-                        () -> {
-                            assertion.run();
-                            return null;
-                        });
+        node.await(() -> done(group.submit(LARGE, TIMEOUT)));
+        assertThat(done(group.snapshot(TIMEOUT)).index().value()).isLessThan(12);
     }
 
     /** Opens sessions that each remember a large reply, until the group takes no more. */
     private List<EntryId> fillSessions() {
-        serve();
-        AlarmNode.done(group.submit(LARGE, TIMEOUT));
+        node.join(node);
+        done(group.submit(LARGE, TIMEOUT));
         List<EntryId> sessions = new ArrayList<>();
-        for (int i = 0; i < 17; i++) sessions.add(AlarmNode.done(group.openSession(TIMEOUT)).id());
-        for (EntryId session : sessions) AlarmNode.done(get(session, 1, 1));
+        for (int i = 0; i < 17; i++) sessions.add(done(group.openSession(TIMEOUT)).id());
+        for (EntryId session : sessions) done(get(session, 1, 1));
         return sessions;
     }
 
@@ -177,11 +153,11 @@ class FullBuffersTest {
                 .isInstanceOf(Rejection.SessionsFull.class);
         assertThat(rejection(get(sessions.get(0), 2, 1)).reason())
                 .contains("the limit is 4194304 bytes");
-        AlarmNode.done(get(sessions.get(0), 1, 1));
-        AlarmNode.done(get(sessions.get(0), 2, 2));
+        done(get(sessions.get(0), 1, 1));
+        done(get(sessions.get(0), 2, 2));
 
-        AlarmNode.done(group.closeSession(sessions.get(1), TIMEOUT));
-        AlarmNode.done(get(sessions.get(0), 3, 2));
+        done(group.closeSession(sessions.get(1), TIMEOUT));
+        done(get(sessions.get(0), 3, 2));
     }
 
     @Test
@@ -189,7 +165,7 @@ class FullBuffersTest {
     void atTheLimitOfRepliesTheLeaderClosesAnIdleSession() {
         start("sessions.time-to-live = 2 minutes");
         List<EntryId> sessions = fillSessions();
-        await(() -> AlarmNode.done(group.openSession(TIMEOUT)));
+        node.await(() -> done(group.openSession(TIMEOUT)));
         assertThat(sessions)
                 .filteredOn(s -> get(s, 1, 1).toCompletableFuture().join() instanceof Outcome.Done)
                 .hasSizeLessThan(sessions.size());

@@ -99,12 +99,12 @@ class FullGroupTest {
 
     @Test
     void timersAndTheCommandsOfHandlersWaitForRoom() {
-        try (AlarmNode node = AlarmNode.alone(AlarmNode.disk(), "")) {
+        try (AlarmNode node = AlarmNode.alone(Disk.empty(), "")) {
             node.write(Alarms.publish("out", "event"));
             // The timer is due once the group is full.
             node.machine.broken = true;
             node.write(new Alarms.Schedule("x", 1, 0));
-            assume(node.system, node.group, 75, new Alarms.Read());
+            assume(node.system(), node.group(), 75, new Alarms.Read());
             node.machine.broken = false;
             AtomicInteger calls = new AtomicInteger();
             node.deliver(
@@ -126,7 +126,7 @@ class FullGroupTest {
                                     .count())
                     .isPositive();
 
-            assume(node.system, node.group, 10, new Alarms.Read());
+            assume(node.system(), node.group(), 10, new Alarms.Read());
             node.awaitDelivered("out");
             node.await(() -> assertThat(node.counts().of("x")).isEqualTo(1));
             assertThat(node.counts().of("h")).isEqualTo(1);

@@ -130,7 +130,7 @@ class FullLogTest {
         leader.done("error");
         follower.await(
                 () ->
-                        assertThat(follower.status().rules().flatMap(RulesStatus::halted))
+                        assertThat(follower.status().versions().flatMap(VersionStatus::halted))
                                 .isPresent());
         write(leader, MANY);
         assertThat(entries(follower.status())).isLessThan(MANY / 2);

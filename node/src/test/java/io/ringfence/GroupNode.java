@@ -1,49 +1,69 @@
 package io.ringfence;
 
-import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
-import java.time.Duration;
-import java.util.concurrent.CompletionStage;
+import io.ringfence.protocol.ServingState;
+import java.util.List;
 
-/** A node in this JVM with one group of any state machine, which is named {@link #GROUP}. */
-final class GroupNode<C, R> implements AutoCloseable {
+/** A member with a replica of one group of any state machine. */
+public class GroupNode<C, R> extends TestMember {
     static final String GROUP = "counter";
 
-    final GroupHandle<C, R> group;
-    final ActorSystem<Void> system;
+    private static final Config FREQUENT_SNAPSHOTS =
+            ConfigFactory.parseString(
+                    """
+                    ringfence.snapshots {
+                      every-entries = 10, fingerprint-every-entries = 5, tail-entries = 5
+                    }
+                    """);
 
-    /** Starts a node, which has yet to join a cluster. */
-    GroupNode(String replica, Disk disk, Group<?, C, R> definition, String settings) {
-        Config over = ConfigFactory.parseString("ringfence { " + settings + " }");
-        system =
-                ActorSystem.create(Behaviors.empty(), "test", TestNode.config(replica, disk, over));
-        group = Ringfence.get(system).init(definition);
+    private final GroupHandle<C, R> group;
+
+    public GroupNode(Config config, Group<?, C, R> definition) {
+        super(config);
+        try {
+            group = Ringfence.get(system()).init(definition);
+        } catch (IllegalArgumentException e) {
+            system().terminate();
+            throw e;
+        }
     }
 
-    GroupNode<C, R> join(GroupNode<?, ?> seed) {
-        Cluster.get(system)
-                .manager()
-                .tell(Join.create(Cluster.get(seed.system).selfMember().address()));
+    /** Starts a replica of {@link #GROUP}, with settings below {@code ringfence}. */
+    GroupNode(String replica, Disk disk, Group<?, C, R> definition, String settings) {
+        this(
+                config(replica, disk, ConfigFactory.parseString(settings).atKey("ringfence")),
+                definition);
+    }
+
+    /** The configuration of a replica of {@link #GROUP} that takes a snapshot every ten entries. */
+    static Config config(String replica, Disk disk, Config over) {
+        return config(GROUP, replica, disk, over.withFallback(FREQUENT_SNAPSHOTS));
+    }
+
+    public GroupHandle<C, R> group() {
+        return group;
+    }
+
+    @Override
+    public GroupNode<C, R> join(TestMember seed) {
+        super.join(seed);
         return this;
     }
 
-    static <T> T done(CompletionStage<Outcome<T>> request) {
-        return request.toCompletableFuture().join().orElseThrow();
+    /** The result of a command that must be done. */
+    public R write(C command) {
+        return submit(command).orElseThrow();
     }
 
-    R submit(C command) {
-        return done(group.submit(command, TIMEOUT));
+    public Outcome<R> submit(C command) {
+        return group.submit(command, TIMEOUT).toCompletableFuture().join();
     }
 
     Outcome<R> submit(EntryId session, long sequence, C command) {
@@ -51,7 +71,7 @@ final class GroupNode<C, R> implements AutoCloseable {
         return group.submit(command, numbered, TIMEOUT).toCompletableFuture().join();
     }
 
-    R query(C query) {
+    public R query(C query) {
         return done(group.query(query, TIMEOUT));
     }
 
@@ -59,31 +79,47 @@ final class GroupNode<C, R> implements AutoCloseable {
         return done(group.openSession(TIMEOUT)).id();
     }
 
-    ReplicaStatus status() {
-        return group.status().toCompletableFuture().join();
+    /** Transfers leadership to this node, and returns the first entry of its epoch. */
+    public EntryId takeOver() {
+        return done(group.transfer(status().replica(), TIMEOUT));
     }
 
     /** Returns when the snapshot is stored. */
     EntryId snapshot() {
         EntryId at = done(group.snapshot(TIMEOUT));
-        await(() -> assertThat(status().snapshot()).isEqualTo(at));
+        await(() -> assertThat(status().snapshot()).isGreaterThanOrEqualTo(at));
         return at;
     }
 
-    void await(Runnable assertion) {
-        TestProbe.create(system)
-                .awaitAssert(
-                        TIMEOUT,
-                        Duration.ofMillis(20),
-                        () -> {
-                            assertion.run();
-                            return null;
-                        });
+    public ReplicaStatus status() {
+        return group.status().toCompletableFuture().join();
     }
 
-    @Override
-    public void close() {
-        system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
+    public List<ReplicaStatus> cluster() {
+        return group.cluster().toCompletableFuture().join();
+    }
+
+    /** Waits until all replicas are voters, and have applied the whole log. */
+    public List<ReplicaStatus> awaitCaughtUp() {
+        return TestProbe.create(system()).awaitAssert(TIMEOUT, this::assertCaughtUp);
+    }
+
+    private List<ReplicaStatus> assertCaughtUp() {
+        List<ReplicaStatus> all = cluster();
+        EntryId last = all.get(0).last();
+        assertThat(all)
+                .allMatch(ReplicaStatus::reachable)
+                .allMatch(s -> List.of("leader", "follower").contains(s.role()))
+                .allMatch(s -> s.last().equals(last))
+                .allMatch(s -> s.appliedIndex() == last.index().value());
+        assertThat(all.stream().map(ReplicaStatus::digest).distinct()).hasSize(1);
+        return all;
+    }
+
+    /** A probe that is subscribed to the serving state. */
+    public TestProbe<ServingState> serving() {
+        TestProbe<ServingState> probe = TestProbe.create(ServingState.class, system());
+        group.subscribeServing(probe.getRef());
+        return probe;
     }
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the status of a group says about its data format. */
 class GroupRulesTest {
+    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private static ReplicaStatus replica(String name, int knownFormat, int format) {
         return new ReplicaStatus(
                 name,

@@ -18,7 +18,7 @@ class GroupTimersTest {
     void anIdleLeaderWakesUpForATimer() {
         String sleepy =
                 "ringfence.leader { heartbeat = 10 m, election-timeout = 1 h, check-quorum = 2 h }";
-        try (AlarmNode node = AlarmNode.alone(AlarmNode.disk(), sleepy)) {
+        try (AlarmNode node = AlarmNode.alone(Disk.empty(), sleepy)) {
             long due = System.currentTimeMillis() + 700;
             node.write(new Schedule("t", 1, due));
 
@@ -33,7 +33,7 @@ class GroupTimersTest {
     @DisplayName(
             "timers T4, T6: a failing timer is postponed, and status and metrics count the timers")
     void aFailingTimerIsPostponedAndCounted() {
-        try (AlarmNode node = AlarmNode.alone(AlarmNode.disk(), "")) {
+        try (AlarmNode node = AlarmNode.alone(Disk.empty(), "")) {
             node.machine.broken = true;
             node.write(new Schedule("later", 2, System.currentTimeMillis() + HOUR_MILLIS));
             node.write(new Schedule("x", 1, 0));
@@ -52,15 +52,11 @@ class GroupTimersTest {
 
     @Test
     void timersAndOutboxesAreRestoredFromASnapshot() {
-        Disk disk = AlarmNode.disk();
+        Disk disk = Disk.empty();
         try (AlarmNode node = AlarmNode.alone(disk, "")) {
             node.write(new Schedule("ü€😀", 3, System.currentTimeMillis() + HOUR_MILLIS / 2));
             node.write(Alarms.publish("out", "a", "b"));
-            long at = AlarmNode.done(node.group.snapshot(TestNode.TIMEOUT)).index().value();
-            node.await(
-                    () ->
-                            assertThat(node.status().snapshot().index().value())
-                                    .isGreaterThanOrEqualTo(at));
+            node.snapshot();
         }
         try (AlarmNode node = AlarmNode.alone(disk, "ringfence.clock-offset = 40 m")) {
             node.await(() -> assertThat(node.counts().of("ü")).isEqualTo(3));
@@ -73,7 +69,8 @@ class GroupTimersTest {
     @DisplayName("timers T5: 100,000 timers that are due together cause no leader change")
     void manyTimersCauseNoLeaderChange() {
         String right =
-                "ringfence.snapshots { every-entries = 50000, fingerprint-every-entries = 10000 }";
+                "ringfence.snapshots { every-entries = 50000, fingerprint-every-entries = 10000 }"
+                        + ", ringfence.chunk-store.memory-chunk-bytes = 65536";
         String ahead = right + ", ringfence.clock-offset = 40 m";
         List<AlarmNode> nodes =
                 new ArrayList<>(AlarmNode.three(replica -> replica.equals("r1") ? ahead : right));

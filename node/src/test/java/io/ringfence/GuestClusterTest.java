@@ -1,9 +1,9 @@
 package io.ringfence;
 
+import static io.ringfence.TestMember.done;
 import static io.ringfence.api.Consistency.LOCAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
@@ -11,7 +11,6 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.GroupSession;
-import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.machines.Registry;
 import io.ringfence.machines.RegistryCommand;
@@ -23,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,12 +89,6 @@ class GuestClusterTest {
                         .start());
     }
 
-    private static <R> R done(CompletionStage<Outcome<R>> asked) {
-        Outcome<R> outcome = asked.toCompletableFuture().join();
-        assertThat(outcome).isInstanceOf(Outcome.Done.class);
-        return ((Outcome.Done<R>) outcome).result();
-    }
-
     @Test
     void itsMembersUseTheStateAndANewReplicaGetsIt() throws Exception {
         Cluster cluster = Cluster.get(member);
@@ -110,12 +102,11 @@ class GuestClusterTest {
         GroupHandle<RegistryCommand, RegistryReply> there =
                 replicas.get(3).group().toCompletableFuture().join();
         done(there.change(MemberChange.add("r4"), TIMEOUT));
-        TestProbe.create(member)
-                .awaitAssert(
-                        TIMEOUT,
-                        () ->
-                                assertThat(done(there.query(new Get("k7"), LOCAL, TIMEOUT)))
-                                        .isInstanceOf(RegistryReply.Value.class));
+        TestMember.await(
+                member,
+                () ->
+                        assertThat(done(there.query(new Get("k7"), LOCAL, TIMEOUT)))
+                                .isInstanceOf(RegistryReply.Value.class));
 
         String leader = there.status().toCompletableFuture().join().leader().orElseThrow();
         replicas.get(List.of("r1", "r2", "r3").indexOf(leader)).close();

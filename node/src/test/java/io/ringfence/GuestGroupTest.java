@@ -2,9 +2,7 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
@@ -12,7 +10,6 @@ import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Rejection;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,10 +60,6 @@ class GuestGroupTest {
         return "0".repeat(bytes - 1) + "1";
     }
 
-    private static Iterable<Member> members(TestNode node) {
-        return Cluster.get(node.system()).state().getMembers();
-    }
-
     private void startAll(Disk first, String provider, Config ofFirst) {
         nodes.add(start("r1", first, provider, ofFirst));
         nodes.add(start("r2", Disk.empty(), provider));
@@ -76,7 +69,7 @@ class GuestGroupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", RESOLVER})
-    void failoverDoesNotNeedDowning(String provider) throws Exception {
+    void failoverDoesNotNeedDowning(String provider) {
         Disk first = Disk.empty();
         startAll(first, provider, ConfigFactory.empty());
         for (int i = 1; i <= PAST_THE_LOG; i++) assertThat(nodes.get(1).done("1")).isEqualTo(i);
@@ -90,12 +83,12 @@ class GuestGroupTest {
                         o -> assertThat(o.rejection()).isInstanceOf(Rejection.TooLarge.class));
         nodes.get(0).await(() -> assertThat(nodes.get(3).local()).isEqualTo(sum));
 
-        transfer("r1", nodes.get(0));
+        nodes.get(0).takeOver();
         nodes.get(0).close();
         // A command could still go to the lost leader, and its outcome would be unknown.
         assertThat(nodes.get(1).get()).isEqualTo(sum);
         assertThat(nodes.get(1).done("1")).isEqualTo(sum + 1);
-        assertThat(members(nodes.get(1))).as("nobody was removed").hasSize(4);
+        assertThat(nodes.get(1).members()).as("nobody was removed").hasSize(4);
 
         assertLeadsBeforeItIsUp(first, provider);
         assertThat(nodes.get(0).get()).isEqualTo(sum + 1);
@@ -104,10 +97,10 @@ class GuestGroupTest {
 
     /** The old address is like that of a moved pod: it neither refuses nor responds. */
     @Test
-    void aReplicaAtANewAddressLeadsBeforeItsOldMemberIsDowned() throws Exception {
+    void aReplicaAtANewAddressLeadsBeforeItsOldMemberIsDowned() {
         Disk first = Disk.empty();
-        try (Gate gate = Gate.open()) {
-            startAll(first, RESOLVER, gate.settings());
+        try (TcpProxy proxy = new TcpProxy(TestPorts.free())) {
+            startAll(first, RESOLVER, proxy.nodeSettings());
             assertThat(nodes.get(1).done("1")).isEqualTo(1);
             nodes.forEach(node -> node.awaitMembersUp(3));
             nodes.get(0).close();
@@ -123,33 +116,20 @@ class GuestGroupTest {
         startAll(Disk.empty(), RESOLVER, ConfigFactory.empty());
         assertThat(nodes.get(1).done("1")).isEqualTo(1);
         nodes.forEach(node -> node.awaitMembersUp(3));
-        nodes.sort((one, other) -> self(one).isOlderThan(self(other)) ? -1 : 1);
+        nodes.sort((one, other) -> one.self().isOlderThan(other.self()) ? -1 : 1);
         nodes.get(0).leave();
 
         nodes.get(1).leave();
     }
 
     /** No member becomes {@code Up} until the lost member is downed. */
-    private void assertLeadsBeforeItIsUp(Disk disk, String provider) throws Exception {
+    private void assertLeadsBeforeItIsUp(Disk disk, String provider) {
         TestNode back = start("r1", disk, provider).join(nodes.get(1));
         nodes.set(0, back);
-        back.await(() -> assertThat(members(back)).contains(self(back)));
+        back.await(() -> assertThat(back.members()).contains(back.self()));
 
-        transfer("r1", back);
+        back.takeOver();
 
-        assertThat(self(back).status()).isIn(MemberStatus.joining(), MemberStatus.weaklyUp());
-    }
-
-    private static Member self(TestNode node) {
-        return Cluster.get(node.system()).selfMember();
-    }
-
-    private static void transfer(String replica, TestNode node) throws Exception {
-        Outcome<?> outcome =
-                node.group()
-                        .transfer(replica, TestNode.TIMEOUT)
-                        .toCompletableFuture()
-                        .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        assertThat(outcome).isInstanceOf(Outcome.Done.class);
+        assertThat(back.self().status()).isIn(MemberStatus.joining(), MemberStatus.weaklyUp());
     }
 }

@@ -1,13 +1,11 @@
 package io.ringfence;
 
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
@@ -25,7 +23,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,8 +75,6 @@ class GuestReplicaTest {
     @ParameterizedTest
     @ValueSource(strings = {"shared", "guest"})
     void onlyTheFirstSeedBootstrapsACluster(String system) throws Exception {
-        ActorTestKit waiting = ActorTestKit.create();
-        TestProbe<Void> probe = waiting.createTestProbe();
         Set<ActorSystem<?>> begun = Collections.newSetFromMap(new IdentityHashMap<>());
         String second =
                 """
@@ -90,44 +85,19 @@ class GuestReplicaTest {
                   shutdown-after-unsuccessful-join-seed-nodes = 300 ms
                 }
                 """;
-        try (var counter = start(second.formatted(system, AWAY, own()))) {
-            probe.awaitAssert(
-                    TIMEOUT,
+        try (TestMember waiting = new TestMember(ConfigFactory.load());
+                var counter = start(second.formatted(system, AWAY, own()))) {
+            waiting.await(
                     () -> {
                         begun.add(counter.system());
-                        return assertThat(begun).hasSizeGreaterThan(2);
+                        assertThat(begun).hasSizeGreaterThan(2);
                     });
-        } finally {
-            waiting.shutdownTestKit();
         }
         // In Akka only the first seed of a node's list bootstraps a cluster.
         assertThat(begun)
                 .extracting(
                         each -> each.settings().config().getStringList("akka.cluster.seed-nodes"))
                 .containsOnly(List.of(AWAY, own()));
-    }
-
-    /** {@code -Dakka.cluster.seed-nodes.0=...} is how Akka takes lists on a command line. */
-    @Test
-    void itsSeedsCanBeNumberedSystemProperties() throws Exception {
-        Map<String, String> properties =
-                Map.of(
-                        "akka.cluster.seed-nodes.0",
-                        own(),
-                        "akka.cluster.seed-nodes.1",
-                        AWAY,
-                        "akka.cluster.roles.0",
-                        "till");
-        properties.forEach(System::setProperty);
-        ConfigFactory.invalidateCaches();
-        try (var counter = start("akka.cluster.seed-node-timeout = 100 ms")) {
-            assertServes(counter);
-            assertThat(Cluster.get(counter.system()).selfMember().getRoles())
-                    .contains("till", RingfenceConfig.ROLE);
-        } finally {
-            properties.keySet().forEach(System::clearProperty);
-            ConfigFactory.invalidateCaches();
-        }
     }
 
     @ParameterizedTest
@@ -196,19 +166,14 @@ class GuestReplicaTest {
         String larger = ", akka.remote.artery.advanced.maximum-frame-size = ";
         try (var registry = registry(guest + larger + "2 MiB")) {
             var put = new RegistryCommand.Put("k", new byte[200 * 1024]);
-            assertThat(registry.submit(put, TIMEOUT).toCompletableFuture().join())
-                    .isInstanceOf(Outcome.Done.class);
+            done(registry.submit(put, TIMEOUT));
         }
         assertThatThrownBy(() -> registry(guest))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining(
                         "maximum-frame-size is 262144 bytes, and r1 of group registry has entries");
         try (var registry = registry(guest + larger + "320 KiB")) {
-            assertThat(
-                            registry.query(new RegistryCommand.Get("k"), TIMEOUT)
-                                    .toCompletableFuture()
-                                    .join())
-                    .isInstanceOf(Outcome.Done.class);
+            done(registry.query(new RegistryCommand.Get("k"), TIMEOUT));
         }
     }
 

@@ -2,16 +2,10 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.Address;
-import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.internal.membership.ReachabilityState;
-import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
-import io.ringfence.internal.runtime.NodePlace;
-import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.Roster;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -26,7 +20,7 @@ class HeldFoundingTest {
                 TestNode here = TestNode.start("r1", Disk.empty(), new Counter(false), "r1")) {
             there.join(there);
             assertThat(there.done("1")).isEqualTo(1);
-            IsolationMonitor monitor = monitor(here, there);
+            IsolationMonitor monitor = here.monitor(List.of(here.address(), there.address()), "r1");
             here.join(here);
             here.await(() -> assertThat(monitor.reasonToLeave(System.nanoTime())).isPresent());
             assertThat(here.status().groupId()).isEmpty();
@@ -47,32 +41,18 @@ class HeldFoundingTest {
                 TestNode here = TestNode.start("r1", Disk.empty(), new Counter(), guest, "r1")) {
             there.join(there);
             assertThat(there.done("1")).isEqualTo(1);
-            IsolationMonitor monitor = monitor(here, there);
+            IsolationMonitor monitor = here.monitor(List.of(here.address(), there.address()), "r1");
             ReachabilityState reachability = ReachabilityState.of(here.system());
             here.join(here);
             here.await(
                     () -> {
                         assertThat(monitor.reasonToLeave(System.nanoTime())).isEmpty();
-                        assertThat(reachability.isFounding()).isTrue();
+                        assertThat(reachability.foundingGroups()).isNotEmpty();
                         assertThat(reachability.isFoundingHeld()).isTrue();
                     });
             long muchLater = System.nanoTime() + Duration.ofHours(1).toNanos();
             assertThat(monitor.reasonToLeave(muchLater)).isEmpty();
             assertThat(here.status().groupId()).isEmpty();
         }
-    }
-
-    private static IsolationMonitor monitor(TestNode here, TestNode there) {
-        String group = here.status().group();
-        List<HostPort> seeds = List.of(address(here), address(there));
-        Roster roster = Roster.of(group, "r1");
-        NodePlace place =
-                new NodePlace(roster, ReplicaId.of("r1"), address(here).toString(), seeds);
-        return new IsolationMonitor(place, here.system(), () -> seeds);
-    }
-
-    private static HostPort address(TestNode node) {
-        Address address = Cluster.get(node.system()).selfMember().address();
-        return new HostPort(address.getHost().orElseThrow(), address.getPort().orElseThrow());
     }
 }

@@ -8,7 +8,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.Gate.Connection;
+import io.ringfence.TcpProxy.Connection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes that keep idle connections to one another, through a {@link Gate}. */
+/** Three nodes that keep idle connections to one another, through a {@link TcpProxy}. */
 @Tag("ci")
 class IdleConnectionsTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
@@ -29,20 +29,20 @@ class IdleConnectionsTest {
             ConfigFactory.parseString(
                     "akka.cluster.failure-detector.acceptable-heartbeat-pause = 60 s");
 
-    private final List<Gate> gates = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
     private final List<TestNode> nodes = new ArrayList<>();
 
     @BeforeEach
     void start() {
         for (String replica : VOTERS) {
-            Gate gate = Gate.open();
-            gates.add(gate);
+            TcpProxy proxy = new TcpProxy(TestPorts.free());
+            proxies.add(proxy);
             nodes.add(
                     TestNode.start(
                             replica,
                             Disk.empty(),
                             new Counter(false),
-                            NO_HEARTBEATS.withFallback(gate.settings()),
+                            NO_HEARTBEATS.withFallback(proxy.nodeSettings()),
                             VOTERS));
         }
         nodes.forEach(node -> node.join(nodes.get(0)));
@@ -54,28 +54,25 @@ class IdleConnectionsTest {
     @AfterEach
     void stop() {
         TestNode.closeAll(nodes);
-        gates.forEach(Gate::close);
+        proxies.forEach(TcpProxy::close);
     }
 
     /** Waits for two new connections to each node. */
     private void awaitLines(Set<Connection> old) {
         nodes.get(0)
-                .serving()
-                .awaitAssert(
-                        TestNode.TIMEOUT,
+                .await(
                         () -> {
-                            for (Gate gate : gates) {
-                                assertThat(gate.idleConnections())
+                            for (TcpProxy proxy : proxies) {
+                                assertThat(proxy.idleConnections())
                                         .hasSize(2)
                                         .noneMatch(old::contains);
                             }
-                            return null;
                         });
     }
 
     private Set<Connection> lines() {
         Set<Connection> lines = new HashSet<>();
-        gates.forEach(gate -> lines.addAll(gate.idleConnections()));
+        proxies.forEach(proxy -> lines.addAll(proxy.idleConnections()));
         return lines;
     }
 
@@ -96,7 +93,7 @@ class IdleConnectionsTest {
                 nodes.stream().map(this::losses).toList();
         for (int round = 0; round < ROUNDS; round++) {
             Set<Connection> old = lines();
-            old.forEach(Connection::end);
+            old.forEach(Connection::close);
             awaitLines(old);
         }
         losses.forEach(probe -> probe.expectNoMessage());

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.internal.leader.LeaderActor;
@@ -17,10 +14,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A healthy, idle group. */
 @Tag("ci")
+@Isolated("reads the log of the whole JVM")
 class IdleGroupTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Config DEFAULT =
@@ -29,16 +27,10 @@ class IdleGroupTest {
     /** Twice the time after which an unresponsive leader is replaced. */
     private static final Duration LONG = Duration.ofSeconds(8);
 
-    private final Logger leaders = (Logger) LoggerFactory.getLogger(LeaderActor.class);
-    private final Logger all = (Logger) LoggerFactory.getLogger("io.ringfence");
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final List<TestNode> nodes = new ArrayList<>();
 
     @AfterEach
     void stop() {
-        all.detachAppender(log);
-        all.setLevel(null);
-        leaders.setLevel(null);
         TestNode.closeAll(nodes);
     }
 
@@ -56,12 +48,12 @@ class IdleGroupTest {
         TestProbe<ServingState> serving = nodes.get(0).serving();
         assertThat(serving.receiveMessage()).isInstanceOf(ServingState.Serving.class);
 
-        all.setLevel(Level.WARN);
-        leaders.setLevel(Level.INFO);
-        all.addAppender(log);
-        log.start();
-        serving.expectNoMessage(LONG);
-        assertThat(log.list).extracting(ILoggingEvent::getFormattedMessage).isEmpty();
+        try (var warnings = new CapturedLog("io.ringfence", Level.WARN);
+                var leaders = new CapturedLog(LeaderActor.class.getName(), Level.INFO)) {
+            serving.expectNoMessage(LONG);
+            assertThat(warnings.lines()).isEmpty();
+            assertThat(leaders.lines()).isEmpty();
+        }
         assertThat(nodes).filteredOn(node -> node.status().phase().isPresent()).hasSize(1);
     }
 }

@@ -2,8 +2,14 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Context;
+import io.ringfence.machines.EphemeralCommand.PutEphemeral;
 import io.ringfence.machines.LeaseCommand.Acquire;
+import io.ringfence.machines.RegistryCommand;
+import io.ringfence.machines.RegistryReply;
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -36,5 +42,23 @@ class KeyExpiryTest {
     @Test
     void theEstimateFollowsAGroupThatIsAheadOfTheWallClock() {
         assertThat(daysAfter(10, 3)).isEqualTo(7);
+    }
+
+    /** A host replays the log on its next actor system before {@code keep} is called again. */
+    @Test
+    void aLeasedKeyIsAppliedAfterTheActorSystemOfTheChecksHasTerminated() {
+        Config local =
+                ConfigFactory.parseString("ringfence.replica = r1, akka.actor.provider = local");
+        ActorTestKit ended = ActorTestKit.create(RingfenceConfig.load(local));
+        expiry.keep(ended.system(), null);
+        ended.shutdownTestKit();
+        var machine = expiry.machine();
+        Context context = new Context(EntryId.of(1, 1), now, 1, now);
+        var leased = machine.apply(machine.empty(), context, new Acquire("job", "a", 1_000));
+        var put =
+                new PutEphemeral(
+                        new RegistryCommand.Put("k", new byte[0]), "job", EntryId.of(1, 1));
+        assertThat(machine.apply(leased.state(), context, put).reply())
+                .isInstanceOf(RegistryReply.Stored.class);
     }
 }

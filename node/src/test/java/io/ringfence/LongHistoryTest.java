@@ -36,8 +36,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Run by hand only ({@code docs/internals/testing.md}). Writes many values of 100 bytes to 10,000
- * keys in a group of one replica, and prints the size of its database meanwhile.
+ * Run by hand only ({@code docs/internals/benchmarks.md}). Writes many values of 100 bytes to
+ * 10,000 keys in a group of one replica, and prints the size of its database meanwhile.
  */
 @EnabledIfSystemProperty(named = "history.writes", matches = "\\d+")
 class LongHistoryTest {

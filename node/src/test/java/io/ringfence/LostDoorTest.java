@@ -2,10 +2,6 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.GroupClient;
@@ -43,8 +39,15 @@ class LostDoorTest {
                             """)
                     .withFallback(TestSettings.QUICK_CLUSTER);
 
+    private static final Config SERVICE =
+            ConfigFactory.parseString(
+                    """
+                    akka.remote.artery.advanced.maximum-frame-size = 2 MiB
+                    akka.cluster.failure-detector.acceptable-heartbeat-pause = 1 h
+                    """);
+
     private final List<TestNode> nodes = new ArrayList<>();
-    private ActorSystem<Void> service;
+    private TestMember service;
     private GroupClient<String, Long> counter;
 
     @BeforeEach
@@ -55,33 +58,16 @@ class LostDoorTest {
         nodes.forEach(node -> node.join(nodes.get(0)));
         nodes.forEach(node -> node.awaitMembersUp(VOTERS.length));
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
-        service = ActorSystem.create(Behaviors.empty(), "test", config());
-        Cluster.get(service)
-                .manager()
-                .tell(Join.create(Cluster.get(nodes.get(0).system()).selfMember().address()));
-        counter = RingfenceClient.get(service).group("counter", new Counter(false).codec());
+        service = TestMember.application(RESOLVER.withFallback(SERVICE)).join(nodes.get(0));
+        counter =
+                RingfenceClient.get(service.system()).group("counter", new Counter(false).codec());
         nodes.forEach(node -> node.awaitMembersUp(MEMBERS));
     }
 
     @AfterEach
     void stop() {
-        service.terminate();
-        service.getWhenTerminated().toCompletableFuture().join();
+        service.close();
         TestNode.closeAll(nodes);
-    }
-
-    private static Config config() {
-        return RESOLVER.withFallback(
-                ConfigFactory.parseString(
-                                """
-                                akka.actor.provider = cluster
-                                akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                                akka.remote.artery.transport = tcp
-                                akka.coordinated-shutdown.run-by-actor-system-terminate = off
-                                akka.remote.artery.advanced.maximum-frame-size = 2 MiB
-                                akka.cluster.failure-detector.acceptable-heartbeat-pause = 1 h
-                                """)
-                        .withFallback(ConfigFactory.load()));
     }
 
     private CompletableFuture<Outcome<Long>> add() {

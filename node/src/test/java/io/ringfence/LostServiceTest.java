@@ -2,10 +2,6 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.VotersDowning;
@@ -26,6 +22,10 @@ class LostServiceTest {
             ConfigFactory.parseString(
                     "akka.cluster.failure-detector.acceptable-heartbeat-pause = 4 s");
 
+    private static final Config DOWNING =
+            ConfigFactory.parseString(
+                    "akka.cluster.downing-provider-class = " + VotersDowning.class.getName());
+
     private final List<TestNode> nodes = new ArrayList<>();
 
     @BeforeEach
@@ -44,33 +44,11 @@ class LostServiceTest {
         TestNode.closeAll(nodes);
     }
 
-    private static Config service() {
-        return ConfigFactory.parseString(
-                        """
-                        akka {
-                          actor { provider = cluster, allow-java-serialization = off }
-                          remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                          remote.artery.transport = tcp
-                          cluster.downing-provider-class = "%s"
-                          cluster.jmx.enabled = off
-                          coordinated-shutdown.run-by-actor-system-terminate = off
-                          coordinated-shutdown.run-by-jvm-shutdown-hook = off
-                        }
-                        """
-                                .formatted(VotersDowning.class.getName()))
-                .withFallback(TestSettings.QUICK_CLUSTER)
-                .withFallback(ConfigFactory.load());
-    }
-
     @Test
     void theVotersDownACrashedService() {
-        ActorSystem<Void> service = ActorSystem.create(Behaviors.empty(), "test", service());
-        Cluster.get(service)
-                .manager()
-                .tell(Join.create(Cluster.get(nodes.get(0).system()).selfMember().address()));
+        TestMember service = TestMember.application(DOWNING).join(nodes.get(0));
         nodes.forEach(node -> node.awaitMembersUp(4));
-        service.terminate();
-        service.getWhenTerminated().toCompletableFuture().join();
+        service.crash();
         nodes.forEach(node -> node.awaitMembersUp(3));
         assertThat(nodes.get(1).done("2")).isEqualTo(3);
     }

@@ -15,29 +15,43 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Leadership transfers among three nodes in this JVM, none of which leaves the cluster. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OperatorTest {
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final Duration WITHIN = Duration.ofSeconds(60);
 
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
     private final List<TestNode> nodes = new ArrayList<>();
+    private long sum;
 
-    @BeforeEach
+    @BeforeAll
     void start() {
         for (int i = 0; i < 3; i++) nodes.add(startNode(i));
         nodes.forEach(node -> node.join(nodes.get(0)));
-        for (TestNode node : nodes) node.awaitMembersUp(3);
-        assertThat(nodes.get(0).done("1")).isEqualTo(1);
-        nodes.get(0).lead();
     }
 
-    @AfterEach
+    /**
+     * The tests share the cluster. Each one starts with three members, of which the first leads.
+     */
+    @BeforeEach
+    void restore() {
+        if (nodes.get(2).system().whenTerminated().isCompleted()) {
+            nodes.set(2, startNode(2).join(nodes.get(0)));
+        }
+        for (TestNode node : nodes) node.awaitMembersUp(3);
+        sum = nodes.get(0).lead().done("1");
+        nodes.get(0).awaitCaughtUp();
+    }
+
+    @AfterAll
     void stop() {
         TestNode.closeAll(nodes);
     }
@@ -108,10 +122,10 @@ class OperatorTest {
         long epoch = fence.epoch().value();
         assertThat(epoch).isGreaterThan(1);
         List<ReplicaStatus> all = nodes.get(1).cluster();
-        assertThat(all.stream().filter(s -> s.term() == epoch && s.last().equals(fence)))
+        assertThat(all.stream().filter(s -> s.term() == epoch && s.last().compareTo(fence) >= 0))
                 .hasSizeGreaterThanOrEqualTo(2);
         assertThat(all.get(0).role()).isEqualTo("leader");
-        assertThat(nodes.get(2).done("2")).isEqualTo(3);
+        assertThat(nodes.get(2).done("2")).isEqualTo(sum + 2);
     }
 
     @Test
@@ -120,7 +134,7 @@ class OperatorTest {
         long epoch = nodes.get(0).status().term();
         EntryId ended = done(nodes.get(2).group().stepDown(WITHIN).toCompletableFuture().join());
         assertThat(ended.epoch().value()).isEqualTo(epoch);
-        assertThat(nodes.get(2).done("2")).isEqualTo(3);
+        assertThat(nodes.get(2).done("2")).isEqualTo(sum + 2);
         assertThat(leader()).isNotZero();
         assertNobodyLeft(before);
         nodes.get(0).awaitCaughtUp();
@@ -137,7 +151,7 @@ class OperatorTest {
             // A repeated request finds the transfer done.
             assertThat(done(transfer(1, VOTERS[to]))).isEqualTo(fence);
         }
-        assertThat(nodes.get(2).done("2")).isEqualTo(3);
+        assertThat(nodes.get(2).done("2")).isEqualTo(sum + 2);
         assertNobodyLeft(before);
     }
 
@@ -150,7 +164,7 @@ class OperatorTest {
         EntryId r3 = done(toR3.join());
         assertThat(r2.epoch()).isNotEqualTo(r3.epoch());
         assertThat(leader()).isEqualTo(r2.epoch().isAfter(r3.epoch()) ? 1 : 2);
-        assertThat(nodes.get(0).done("2")).isEqualTo(3);
+        assertThat(nodes.get(0).done("2")).isEqualTo(sum + 2);
         assertNobodyLeft(before);
     }
 
@@ -172,6 +186,6 @@ class OperatorTest {
         assertThat(leads(1)).isTrue();
         done(nodes.get(0).group().stepDown(WITHIN).toCompletableFuture().join());
         nodes.get(0).awaitLeads();
-        assertThat(nodes.get(1).done("2")).isEqualTo(3);
+        assertThat(nodes.get(1).done("2")).isEqualTo(sum + 2);
     }
 }

@@ -1,6 +1,8 @@
 package io.ringfence;
 
+import static ch.qos.logback.classic.Level.WARN;
 import static io.ringfence.Alarms.publish;
+import static io.ringfence.TestMember.done;
 import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,12 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Outboxes and leader tasks in a group of three, in which the first node leads before each test.
@@ -34,7 +36,7 @@ class OutboxTest {
 
     private final List<Published<String>> calls = new CopyOnWriteArrayList<>();
 
-    @RegisterExtension final DeliveryLog log = new DeliveryLog();
+    @AutoClose final CapturedLog log = new CapturedLog("io.ringfence.internal.delivery", WARN);
 
     @BeforeAll
     static void start() {
@@ -45,7 +47,7 @@ class OutboxTest {
 
     @BeforeEach
     void lead() {
-        leader.lead();
+        leader.takeOver();
     }
 
     @AfterAll
@@ -75,7 +77,7 @@ class OutboxTest {
         assertThat(kept.problem().orElseThrow()).contains("no handler");
         assertThat(calls).isEmpty();
 
-        follower.lead();
+        follower.takeOver();
         follower.awaitDelivered("kept");
         assertThat(calls).extracting(Published::event).containsExactly("a", "b", "c");
         assertThat(calls).extracting(Published::position).containsExactly(0, 1, 0);
@@ -116,7 +118,7 @@ class OutboxTest {
                                 .value())
                 .isPositive();
 
-        AlarmNode.done(follower.group.skip("failing", stuck.oldest().orElseThrow(), TIMEOUT));
+        done(follower.group().skip("failing", stuck.oldest().orElseThrow(), TIMEOUT));
 
         leader.awaitDelivered("failing");
         assertThat(calls)
@@ -153,7 +155,7 @@ class OutboxTest {
         leader.write(publish("twice", "a"));
         leader.await(() -> assertThat(calls).hasSize(1));
 
-        follower.lead();
+        follower.takeOver();
         follower.awaitDelivered("twice");
         bank.complete("paid");
 
@@ -190,7 +192,7 @@ class OutboxTest {
         leader.await(
                 () -> assertThat(log.text()).contains("skipped of group counter has not returned"));
 
-        AlarmNode.done(follower.group.skip("skipped", stuck.oldest().orElseThrow(), 1, TIMEOUT));
+        done(follower.group().skip("skipped", stuck.oldest().orElseThrow(), 1, TIMEOUT));
 
         leader.awaitDelivered("skipped");
         assertThat(calls).extracting(Published::event).containsExactly("a", "stuck", "b");
@@ -205,7 +207,7 @@ class OutboxTest {
         leader.write(publish("renewed", "stuck"));
         leader.await(() -> assertThat(calls).hasSize(1));
 
-        AlarmNode.done(leader.group.newEpoch(TIMEOUT));
+        done(leader.group().newEpoch(TIMEOUT));
 
         leader.awaitDelivered("renewed");
         assertThat(calls).hasSize(2).containsOnly(calls.get(0));
@@ -217,7 +219,7 @@ class OutboxTest {
     void aCallWithoutAnAnswerIsRepeatedAfterTheTimeout() {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         try (AlarmNode node =
-                AlarmNode.alone(AlarmNode.disk(), "ringfence.outbox.call-timeout = 300 ms")) {
+                AlarmNode.alone(Disk.empty(), "ringfence.outbox.call-timeout = 300 ms")) {
             node.deliver(stuckOnce("timed", answer));
             node.write(publish("timed", "stuck"));
 
@@ -232,15 +234,16 @@ class OutboxTest {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         List<Long> epochs = new CopyOnWriteArrayList<>();
         Registration task =
-                leader.group.whileLeading(
-                        "stuck",
-                        leadership -> {
-                            epochs.add(leadership.epoch());
-                            if (epochs.size() == 1) answer.join();
-                        });
+                leader.group()
+                        .whileLeading(
+                                "stuck",
+                                leadership -> {
+                                    epochs.add(leadership.epoch());
+                                    if (epochs.size() == 1) answer.join();
+                                });
         leader.await(() -> assertThat(epochs).hasSize(1));
 
-        AlarmNode.done(leader.group.newEpoch(TIMEOUT));
+        done(leader.group().newEpoch(TIMEOUT));
 
         leader.await(() -> assertThat(epochs).hasSize(2));
         leader.await(() -> assertThat(overdueTasks()).contains("counter-stuck"));
@@ -253,7 +256,7 @@ class OutboxTest {
 
     /** As another node learns them. */
     private static List<String> overdueTasks() {
-        return follower.group.cluster().toCompletableFuture().join().stream()
+        return follower.group().cluster().toCompletableFuture().join().stream()
                 .flatMap(status -> status.effects().stream())
                 .flatMap(effects -> effects.overdueTasks().stream())
                 .map(EffectsStatus.OverdueTask::name)
@@ -280,11 +283,13 @@ class OutboxTest {
         first.close();
         assertThatThrownBy(
                         () ->
-                                leader.group.deliver(
-                                        new Alarms(), outbox("once", next -> Optional.empty())))
+                                leader.group()
+                                        .deliver(
+                                                new Alarms(),
+                                                outbox("once", next -> Optional.empty())))
                 .hasMessageContaining("the same instance");
         assertThat(
-                        leader.group
+                        leader.group()
                                 .skip("once", EntryId.of(1, 1), TIMEOUT)
                                 .toCompletableFuture()
                                 .join())
@@ -311,11 +316,11 @@ class OutboxTest {
                                 leadership.epoch() + (leadership.isActive() ? " active" : " over"));
                     }
                 };
-        Registration second = follower.group.whileLeading("task", task);
-        Registration first = leader.group.whileLeading("task", task);
+        Registration second = follower.group().whileLeading("task", task);
+        Registration first = leader.group().whileLeading("task", task);
         leader.await(() -> assertThat(runs).hasSize(1));
 
-        EntryId next = follower.lead();
+        EntryId next = follower.takeOver();
 
         leader.await(() -> assertThat(seen).containsExactly(runs.get(0).epoch() + " over"));
         leader.await(() -> assertThat(runs).hasSize(2));
@@ -330,15 +335,16 @@ class OutboxTest {
     void aTaskRunsAgainAfterAnExceptionAndInALaterEpoch() {
         List<Long> epochs = new CopyOnWriteArrayList<>();
         Registration task =
-                leader.group.whileLeading(
-                        "flaky",
-                        leadership -> {
-                            epochs.add(leadership.epoch());
-                            if (epochs.size() == 1) throw new IOException("once");
-                        });
+                leader.group()
+                        .whileLeading(
+                                "flaky",
+                                leadership -> {
+                                    epochs.add(leadership.epoch());
+                                    if (epochs.size() == 1) throw new IOException("once");
+                                });
         leader.await(() -> assertThat(epochs).hasSize(2));
 
-        long next = AlarmNode.done(leader.group.newEpoch(TIMEOUT)).epoch().value();
+        long next = done(leader.group().newEpoch(TIMEOUT)).epoch().value();
 
         leader.await(() -> assertThat(epochs).containsExactly(epochs.get(0), epochs.get(0), next));
         task.close();

@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
@@ -10,14 +11,12 @@ import io.ringfence.api.AkkaCodec;
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
-import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -141,12 +140,12 @@ class OwnSerializerTest {
 
     @Test
     void commandsAndRepliesGoThroughTheUsersSerializer() {
-        assertThat(result(scales.submit(new Post.Put(70), TestNode.TIMEOUT)))
+        assertThat(done(scales.submit(new Post.Put(70), TestNode.TIMEOUT)))
                 .isEqualTo(new Weight(70));
-        assertThat(result(scales.session().submit(new Post.Put(5), TestNode.TIMEOUT)))
+        assertThat(done(scales.session().submit(new Post.Put(5), TestNode.TIMEOUT)))
                 .isEqualTo(new Weight(75));
         assertThat(
-                        result(
+                        done(
                                 RingfenceClient.get(node.system())
                                         .group("scales", codec(node.system()))
                                         .query(new Post.Weigh(), TestNode.TIMEOUT)))
@@ -154,14 +153,8 @@ class OwnSerializerTest {
 
         stop();
         start();
-        assertThat(result(scales.query(new Post.Weigh(), TestNode.TIMEOUT)))
+        assertThat(done(scales.query(new Post.Weigh(), TestNode.TIMEOUT)))
                 .as("read from the journal")
                 .isEqualTo(new Weight(75));
-    }
-
-    private static Weight result(CompletionStage<Outcome<Weight>> outcome) {
-        Outcome<Weight> told = outcome.toCompletableFuture().join();
-        assertThat(told).isInstanceOf(Outcome.Done.class);
-        return ((Outcome.Done<Weight>) told).result();
     }
 }

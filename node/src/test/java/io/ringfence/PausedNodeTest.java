@@ -2,12 +2,8 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import akka.cluster.typed.JoinSeedNodes;
 import akka.event.EventStream;
 import akka.remote.PhiAccrualFailureDetector;
@@ -53,15 +49,14 @@ class PausedNodeTest {
 
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
     private final List<TestNode> nodes = new ArrayList<>();
-    private final List<ActorSystem<?>> services = new ArrayList<>();
+    private final List<TestMember> services = new ArrayList<>();
     private final List<Pause> pauses = new ArrayList<>();
 
     @AfterEach
     void stop() {
         resume();
-        services.forEach(ActorSystem::terminate);
-        TestNode.closeAll(nodes);
-        services.forEach(service -> service.getWhenTerminated().toCompletableFuture().join());
+        TestMember.closeAll(services);
+        TestMember.closeAll(nodes);
     }
 
     @Test
@@ -113,12 +108,7 @@ class PausedNodeTest {
         // As a node with seeds does, since the first attempts are not answered.
         Cluster.get(nodes.get(1).system())
                 .manager()
-                .tell(
-                        new JoinSeedNodes(
-                                List.of(
-                                        Cluster.get(nodes.get(0).system())
-                                                .selfMember()
-                                                .address())));
+                .tell(new JoinSeedNodes(List.of(nodes.get(0).self().address())));
         assertThat(done(nodes.get(0).group().query("get", NEVER))).isEqualTo(1);
         resume();
         assertLeaves(paused, VOTERS);
@@ -151,9 +141,9 @@ class PausedNodeTest {
     void aNodeThatIsPausedForLongerThanTheMarginIsDownedAndLeaves() {
         TestNode voter = startAlone("ringfence.downing.replica-margin = 200 ms");
         TestNode reader = startReader(voter);
-        reader.await(() -> assertThat(members(reader)).hasSize(2));
+        reader.await(() -> assertThat(reader.members()).hasSize(2));
         pause(reader);
-        voter.await(() -> assertThat(members(voter)).hasSize(1));
+        voter.await(() -> assertThat(voter.members()).hasSize(1));
         resume();
         assertLeaves(reader, "r1");
     }
@@ -162,11 +152,14 @@ class PausedNodeTest {
     @Test
     void aServiceUsesANodeThatOnlyAnotherMemberMarksAsUnreachable() {
         TestNode voter = startAlone("");
-        ActorSystem<?> service = startService("");
+        TestMember service = startService("");
         startService(
                 "akka.cluster.failure-detector { implementation-class = \"%s\", missed = \":%d\" }"
                         .formatted(MissesOneNode.class.getName(), voter.address().port()));
-        voter.await(() -> assertThat(Cluster.get(service).state().getUnreachable()).isNotEmpty());
+        voter.await(
+                () ->
+                        assertThat(Cluster.get(service.system()).state().getUnreachable())
+                                .isNotEmpty());
         assertThat(done(client(service).query("get", NEVER))).isEqualTo(1);
     }
 
@@ -183,10 +176,6 @@ class PausedNodeTest {
         public boolean isAvailable() {
             return !address().endsWith(missed);
         }
-    }
-
-    private static Iterable<Member> members(TestNode node) {
-        return Cluster.get(node.system()).state().getMembers();
     }
 
     private void form(String settings) {
@@ -220,41 +209,16 @@ class PausedNodeTest {
         return ConfigFactory.parseString(settings).withFallback(SETTINGS);
     }
 
-    private ActorSystem<?> startService(String settings) {
-        Config config =
-                ConfigFactory.parseString(
-                        """
-                        akka {
-                          actor.provider = cluster
-                          remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                          cluster.downing-provider-class = io.ringfence.api.VotersDowning
-                          cluster.jmx.enabled = off
-                          cluster.gossip-interval = 100 ms
-                          cluster.leader-actions-interval = 100 ms
-                          coordinated-shutdown.run-by-actor-system-terminate = off
-                        }
-                        """
-                                + settings);
-        ActorSystem<Void> service =
-                ActorSystem.create(
-                        Behaviors.empty(),
-                        "test",
-                        config.withFallback(TestSettings.QUICK_CLUSTER)
-                                .withFallback(ConfigFactory.load()));
-        services.add(service);
-        Cluster.get(service)
-                .manager()
-                .tell(Join.create(Cluster.get(nodes.get(0).system()).selfMember().address()));
-        nodes.get(0)
-                .await(
-                        () ->
-                                assertThat(Cluster.get(service).state().getMembers())
-                                        .hasSize(nodes.size() + services.size()));
+    private TestMember startService(String settings) {
+        String downing = "akka.cluster.downing-provider-class = io.ringfence.api.VotersDowning\n";
+        TestMember service = TestMember.application(ConfigFactory.parseString(downing + settings));
+        services.add(service.join(nodes.get(0)));
+        service.await(() -> assertThat(service.members()).hasSize(nodes.size() + services.size()));
         return service;
     }
 
-    private static GroupClient<String, Long> client(ActorSystem<?> service) {
-        return RingfenceClient.get(service).group("counter", new Counter(false).codec());
+    private static GroupClient<String, Long> client(TestMember service) {
+        return RingfenceClient.get(service.system()).group("counter", new Counter(false).codec());
     }
 
     private void pause(TestNode node) {
@@ -274,8 +238,7 @@ class PausedNodeTest {
         for (TestNode node : nodes) {
             node.awaitUnreachable(0);
             assertThat(node.get()).isEqualTo(counter);
-            assertThat(Cluster.get(node.system()).selfMember().status())
-                    .isEqualTo(MemberStatus.up());
+            assertThat(node.self().status()).isEqualTo(MemberStatus.up());
             assertThat(node.membersUp()).isEqualTo(nodes.size() + services.size());
         }
     }

@@ -2,7 +2,6 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
@@ -55,9 +54,7 @@ class PromoteTest {
         node.close();
         disk.heal();
         start();
-        TestProbe<ServingState> patience = node.serving();
-        patience.awaitAssert(
-                TestNode.TIMEOUT, () -> assertThat(node.status().reachable()).isTrue());
+        node.await(() -> assertThat(node.status().reachable()).isTrue());
         return node.status();
     }
 

@@ -3,7 +3,6 @@ package io.ringfence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Consistency;
@@ -31,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,13 +55,13 @@ class ReadBackTest {
     /** The test keeps the handles of each node's first actor system. */
     private static final Config KEEPS_ITS_ACTOR_SYSTEM =
             ConfigFactory.parseString(
-                    """
-                    akka.cluster {
-                      failure-detector.acceptable-heartbeat-pause = 1 minute
-                      shutdown-after-unsuccessful-join-seed-nodes = 10 minutes
-                    }
-                    akka.remote.artery.advanced.shutdown-flush-timeout = 100 ms
-                    """);
+                            """
+                            akka.cluster {
+                              failure-detector.acceptable-heartbeat-pause = 1 minute
+                              shutdown-after-unsuccessful-join-seed-nodes = 10 minutes
+                            }
+                            """)
+                    .withFallback(TestSettings.QUICK_CLUSTER);
 
     record GuestId(String name) {}
 
@@ -267,18 +267,15 @@ class ReadBackTest {
     }
 
     private static void awaitSnapshot(Node node, EntryId at) {
-        TestProbe.create(node.host().system())
-                .awaitAssert(
-                        WITHIN,
-                        () -> {
-                            ReplicaStatus status =
-                                    node.hotel().status().toCompletableFuture().join();
-                            return assertThat(status.snapshot()).isEqualTo(at);
-                        });
+        TestMember.await(
+                node.host().system(),
+                () ->
+                        assertThat(node.hotel().status().toCompletableFuture().join().snapshot())
+                                .isEqualTo(at));
     }
 
     private List<Node> startAll(Orders<?> orders) throws Exception {
-        List<Integer> ports = MeasuredGroup.ports();
+        List<Integer> ports = Stream.generate(TestPorts::free).limit(VOTERS.length).toList();
         List<Future<Node>> started = new ArrayList<>();
         for (int i = 0; i < VOTERS.length; i++) {
             int number = i;

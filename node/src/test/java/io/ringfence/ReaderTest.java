@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.CoordinatedShutdown;
 import akka.cluster.typed.Cluster;
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
@@ -18,10 +15,8 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Rejection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** A read-only replica. */
 class ReaderTest {
@@ -57,8 +52,6 @@ class ReaderTest {
     @DisplayName("A voter that is started as a reader shuts down, and names the remedy")
     void aVoterCannotStartAsAReadOnlyReplica() {
         Disk disk = Disk.empty();
-        Logger groups = (Logger) LoggerFactory.getLogger(GroupActor.class);
-        ListAppender<ILoggingEvent> errors = new ListAppender<>();
         String[] voters = {"r1", "r2", "r3"};
         try (TestNode first = start("r1", voters);
                 TestNode second = TestNode.start("r2", disk, new Counter(false), voters);
@@ -69,17 +62,13 @@ class ReaderTest {
             assertThat(first.done("1")).isEqualTo(1);
             first.awaitCaughtUp();
             second.crash();
-            try (TestNode reader = TestNode.startReading("r2", disk, voters)) {
-                groups.setLevel(Level.ERROR);
-                groups.addAppender(errors);
-                errors.start();
+            try (TestNode reader = TestNode.startReading("r2", disk, voters);
+                    var errors =
+                            CapturedLog.of(
+                                    GroupActor.class, Level.ERROR, List.of(reader.system()))) {
                 reader.join(first);
-                reader.system()
-                        .getWhenTerminated()
-                        .toCompletableFuture()
-                        .orTimeout(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                        .join();
-                assertThat(errors.list).as("said once").hasSize(1);
+                reader.awaitEnd();
+                assertThat(errors.lines()).as("said once").hasSize(1);
                 assertThat(CoordinatedShutdown.get(reader.system()).getShutdownReason())
                         .hasValueSatisfying(
                                 reason ->
@@ -88,9 +77,6 @@ class ReaderTest {
                                                 .contains("Start it without --reader"));
                 assertThat(Ringfence.afterwards(reader.system()))
                         .isEqualTo(Ringfence.Afterwards.FAIL);
-            } finally {
-                groups.detachAppender(errors);
-                groups.setLevel(null);
             }
             assertThat(first.done("1")).isEqualTo(2);
         }

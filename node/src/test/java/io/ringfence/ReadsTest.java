@@ -110,14 +110,11 @@ class ReadsTest {
         TestNode.closeAll(NODES.subList(0, 2));
         Duration alone = Duration.ofSeconds(1);
         NODES.get(2)
-                .serving()
-                .awaitAssert(
-                        TestNode.TIMEOUT,
+                .await(
                         () -> {
                             Outcome.Done<Long> read = read(NODES.get(2), Consistency.LOCAL);
                             assertThat(read.at()).isGreaterThanOrEqualTo(entry);
                             assertThat(read.ageMillis()).isGreaterThan(alone.toMillis());
-                            return null;
                         });
         Consistency next = Consistency.atLeast(entry.index().value() + 1_000);
         Outcome<Long> outcome = ask(NODES.get(2), next, alone).join();

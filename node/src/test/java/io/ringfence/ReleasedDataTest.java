@@ -1,11 +1,11 @@
 package io.ringfence;
 
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import io.ringfence.api.Outcome;
 import io.ringfence.machines.LeaseCommand;
 import io.ringfence.machines.LeaseReply;
 import io.ringfence.machines.RegistryCommand;
@@ -22,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -115,12 +114,6 @@ class ReleasedDataTest {
         return ((TimestampReply.Taken) reply).first();
     }
 
-    private static SuiteReply done(CompletionStage<Outcome<SuiteReply>> asked) {
-        Outcome<SuiteReply> outcome = asked.toCompletableFuture().join();
-        assertThat(outcome).isInstanceOf(Outcome.Done.class);
-        return ((Outcome.Done<SuiteReply>) outcome).result();
-    }
-
     private ReplicaHost<SuiteCommand, SuiteReply> start(String directory, long offsetMillis)
             throws Exception {
         return ReplicaHost.start(
@@ -140,15 +133,16 @@ class ReleasedDataTest {
     private static Config settings() {
         int port = TestPorts.free();
         return ConfigFactory.parseString(
-                """
-                ringfence {
-                  replica = r1
-                  snapshots { every-entries = 20, fingerprint-every-entries = 10 }
-                  snapshots { tail-entries = 2, tail-size = 100 }
-                }
-                akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
-                akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
-                """
-                        .formatted(port, port));
+                        """
+                        ringfence {
+                          replica = r1
+                          snapshots { every-entries = 20, fingerprint-every-entries = 10 }
+                          snapshots { tail-entries = 2, tail-size = 100 }
+                        }
+                        akka.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
+                        akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:%d"]
+                        """
+                                .formatted(port, port))
+                .withFallback(TestSettings.QUICK_CLUSTER);
     }
 }

@@ -100,7 +100,7 @@ public final class ReplayRecorder {
     public static void main(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[0]);
         write(directory, 0, record(suite(), ReplayRecorder::leases, new ListLeases("", "", 1)));
-        write(directory, 1, record(stamps(), (node, round) -> node.submit("now"), ""));
+        write(directory, 1, record(stamps(), (node, round) -> node.write("now"), ""));
         write(directory, 2, record(alarms(), ReplayRecorder::effects, new Alarms.Note("note")));
     }
 
@@ -108,20 +108,20 @@ public final class ReplayRecorder {
     private static void leases(GroupNode<SuiteCommand, SuiteReply> node, int round) {
         for (long ttlMillis : List.of(HOUR_MILLIS, 2 * HOUR_MILLIS)) {
             String lease = round + "/" + ttlMillis;
-            Granted granted = (Granted) node.submit(new Acquire(lease, "a", ttlMillis));
-            node.submit(new PutEphemeral(new Put(lease, new byte[] {1}), lease, granted.token()));
+            Granted granted = (Granted) node.write(new Acquire(lease, "a", ttlMillis));
+            node.write(new PutEphemeral(new Put(lease, new byte[] {1}), lease, granted.token()));
         }
         EntryId session = node.openSession();
         node.submit(session, 1, new Acquire("shared", "holder " + round, 2 * HOUR_MILLIS));
         node.submit(session, 2, new NextExpiry());
-        node.submit(new Take(1));
+        node.write(new Take(1));
     }
 
     private static void effects(GroupNode<Alarms.Command, Alarms.Counts> node, int round) {
         long now = System.currentTimeMillis() + round * HOUR_MILLIS;
-        node.submit(new Alarms.Schedule("soon " + round, 2, now + HOUR_MILLIS));
-        node.submit(new Alarms.Schedule("late " + round, 1, now + 100 * HOUR_MILLIS));
-        node.submit(Alarms.publish("out", "first " + round, "second " + round));
+        node.write(new Alarms.Schedule("soon " + round, 2, now + HOUR_MILLIS));
+        node.write(new Alarms.Schedule("late " + round, 1, now + 100 * HOUR_MILLIS));
+        node.write(Alarms.publish("out", "first " + round, "second " + round));
     }
 
     /**

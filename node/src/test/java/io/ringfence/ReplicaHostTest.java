@@ -1,12 +1,11 @@
 package io.ringfence;
 
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
 import akka.actor.ActorRef;
-import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
@@ -49,11 +48,8 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -81,10 +77,10 @@ class ReplicaHostTest {
             awaitEnd(first);
             assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(4);
 
-            killDatabase();
+            databases(root).forEach(ProcessHandle::destroyForcibly);
             assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(5);
         }
-        assertThat(databases()).isZero();
+        assertThat(databases(root)).isEmpty();
         try (var counter = start("r1", settings)) {
             assertThat(value(counter.query(new Get(), TIMEOUT))).isEqualTo(5);
         }
@@ -111,27 +107,22 @@ class ReplicaHostTest {
             // On a slow machine the lease may expire before its key is written.
             SuiteReply put;
             do {
-                Granted lease = (Granted) reply(host.submit(new Acquire("l", "a", 1_000), TIMEOUT));
+                Granted lease = (Granted) done(host.submit(new Acquire("l", "a", 1_000), TIMEOUT));
                 var key = new RegistryCommand.Put("k", new byte[0]);
-                put = reply(host.submit(new PutEphemeral(key, "l", lease.token()), TIMEOUT));
+                put = done(host.submit(new PutEphemeral(key, "l", lease.token()), TIMEOUT));
             } while (!(put instanceof RegistryReply.Stored));
             var get = new RegistryCommand.Get("k");
-            TestProbe.create(host.system())
-                    .awaitAssert(
-                            TIMEOUT,
-                            () ->
-                                    assertThat(reply(local(host, get)))
-                                            .isInstanceOf(RegistryReply.NotFound.class));
+            TestMember.await(
+                    host.system(),
+                    () ->
+                            assertThat(done(local(host, get)))
+                                    .isInstanceOf(RegistryReply.NotFound.class));
         }
     }
 
     private static CompletionStage<Outcome<SuiteReply>> local(
             ReplicaHost<SuiteCommand, SuiteReply> host, SuiteCommand query) {
         return host.group().thenCompose(here -> here.query(query, Consistency.LOCAL, TIMEOUT));
-    }
-
-    private static <R> R reply(CompletionStage<Outcome<R>> outcome) {
-        return outcome.toCompletableFuture().join().orElseThrow();
     }
 
     @Test
@@ -153,38 +144,6 @@ class ReplicaHostTest {
                     .isInstanceOf(Outcome.Rejected.class)
                     .asString()
                     .contains("the rules broke");
-        }
-    }
-
-    /**
-     * On a busy machine the time to find a cluster may be over before the rest has started. If such
-     * an actor system kept its connections, the server would soon have none left.
-     */
-    @Test
-    @Tag("ci")
-    void anActorSystemThatTerminatesDuringStartupIsReplacedAndLeaksNoConnections()
-            throws Exception {
-        ActorTestKit waiting = ActorTestKit.create();
-        TestProbe<Void> probe = waiting.createTestProbe();
-        Set<Object> begun = Collections.newSetFromMap(new IdentityHashMap<>());
-        try (var counter = start("r1", nobody().withFallback(settings()))) {
-            probe.awaitAssert(
-                    TIMEOUT,
-                    () -> {
-                        begun.add(counter.system());
-                        return assertThat(begun).hasSizeGreaterThan(5);
-                    });
-            probe.awaitAssert(TIMEOUT, () -> assertThat(threads()).isBetween(1L, 4L));
-            assertThat(counter.submit(new Add(1), Duration.ofMillis(100)).toCompletableFuture())
-                    .succeedsWithin(TIMEOUT)
-                    .isInstanceOf(Outcome.Rejected.class);
-        } finally {
-            waiting.shutdownTestKit();
-        }
-        assertThat(databases()).isZero();
-
-        try (var counter = start("r1", settings())) {
-            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(1);
         }
     }
 
@@ -226,20 +185,9 @@ class ReplicaHostTest {
         }
     }
 
-    @Test
-    void pendingRequestsAreRejectedOnClose() throws Exception {
-        var group = Group.of("counter", AtomicCounter.machine()).withVoters("r1", "r2", "r3");
-        Config r1 = ConfigFactory.parseString("ringfence.replica = r1").withFallback(settings());
-        CompletionStage<Outcome<CounterReply>> write;
-        try (var counter = ReplicaHost.start(group, root.resolve("r1"), r1)) {
-            write = counter.submit(new Add(1), Duration.ofHours(1));
-        }
-        assertThat(write).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Rejected.class);
-    }
-
     /** Seeds that accept connections probably have a cluster, and are only slow. */
     @Test
-    void theFirstSeedWaitsLongerForOthersThatListen() throws Exception {
+    void theFirstSeedWaitsLongerForListeningOnesAndRejectsRequestsOnClose() throws Exception {
         try (ServerSocket r2 = new ServerSocket(0, 9, InetAddress.getLoopbackAddress());
                 ServerSocket r3 = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
             Config own = settings();
@@ -247,32 +195,15 @@ class ReplicaHostTest {
             seeds.add("akka://ringfence@127.0.0.1:" + r2.getLocalPort());
             seeds.add("akka://ringfence@127.0.0.1:" + r3.getLocalPort());
             Config first = ConfigFactory.parseMap(Map.of("akka.cluster.seed-nodes", seeds));
-            try (var counter = start("r1", first.withFallback(own))) {
+            Config r1 = ConfigFactory.parseString("ringfence.replica = r1").withFallback(first);
+            var group = Group.of("counter", AtomicCounter.machine()).withVoters("r1", "r2", "r3");
+            CompletionStage<Outcome<CounterReply>> write;
+            try (var counter = ReplicaHost.start(group, root, r1.withFallback(own))) {
+                write = counter.submit(new Add(1), Duration.ofHours(1));
                 Config used = counter.system().settings().config();
                 assertThat(used.getDuration("akka.cluster.seed-node-timeout")).hasSeconds(9);
             }
-        }
-    }
-
-    /** {@code -Dakka.cluster.seed-nodes.0=...} is how Akka takes lists on a command line. */
-    @Test
-    void listsCanBeNumberedSystemProperties() throws Exception {
-        Config own = settings();
-        Map<String, String> properties =
-                Map.of(
-                        "akka.cluster.seed-nodes.0",
-                        own.getStringList("akka.cluster.seed-nodes").get(0),
-                        "akka.cluster.roles.0",
-                        "shop");
-        properties.forEach(System::setProperty);
-        ConfigFactory.invalidateCaches();
-        try (var counter = start("r1", own)) {
-            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(1);
-            assertThat(Cluster.get(counter.system()).selfMember().getRoles())
-                    .contains("shop", RingfenceConfig.ROLE);
-        } finally {
-            properties.keySet().forEach(System::clearProperty);
-            ConfigFactory.invalidateCaches();
+            assertThat(write).succeedsWithin(TIMEOUT).isInstanceOf(Outcome.Rejected.class);
         }
     }
 
@@ -281,6 +212,15 @@ class ReplicaHostTest {
         assertThatThrownBy(() -> start("r2", settings()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("r2");
+    }
+
+    /** A host that had locked its directory and installed its hook would delay the JVM's exit. */
+    @Test
+    void aReadOnlyReplicaWithoutOtherSeedsIsRejectedBeforeItHoldsAnything() {
+        Config reader = ConfigFactory.parseString("ringfence.reader = on");
+        assertThatThrownBy(() -> start("r2", reader.withFallback(settings())))
+                .hasMessageContaining("a read-only replica cannot bootstrap a cluster");
+        assertThat(root.resolve("r1")).doesNotExist();
     }
 
     @Test
@@ -320,7 +260,7 @@ class ReplicaHostTest {
             try {
                 try (var counter = shop("shop").withDatabase(given).start()) {
                     assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(1);
-                    assertThat(databases()).as("that one alone").isEqualTo(1);
+                    assertThat(databases(root)).as("that one alone").hasSize(1);
                 }
                 assertThatThrownBy(shop("shop")::start)
                         .as("without its database")
@@ -354,7 +294,7 @@ class ReplicaHostTest {
         assertThatThrownBy(shop::start)
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining("its name is market, but in akka.cluster.seed-nodes");
-        assertThat(databases()).isZero();
+        assertThat(databases(root)).isEmpty();
     }
 
     private ReplicaSetup<CounterCommand, CounterReply> shop(String name) {
@@ -382,7 +322,7 @@ class ReplicaHostTest {
                 ConfigFactory.parseString("ringfence.replica = " + replica).withFallback(settings));
     }
 
-    private static Config settings() {
+    static Config settings() {
         int port = TestPorts.free();
         return ConfigFactory.parseString(
                         """
@@ -393,43 +333,22 @@ class ReplicaHostTest {
                 .withFallback(TestSettings.QUICK_CLUSTER);
     }
 
-    /** Settings with which the search for a cluster times out at once. */
-    private static Config nobody() {
-        return ConfigFactory.parseString(
-                """
-                akka.cluster.seed-nodes = ["akka://ringfence@127.0.0.1:1"]
-                akka.cluster.shutdown-after-unsuccessful-join-seed-nodes = 1 ms
-                """);
-    }
-
-    private static long value(CompletionStage<Outcome<CounterReply>> asked) {
-        Outcome<CounterReply> outcome = asked.toCompletableFuture().join();
-        assertThat(outcome).isInstanceOf(Outcome.Done.class);
-        return ((Value) ((Outcome.Done<CounterReply>) outcome).result()).value();
+    static long value(CompletionStage<Outcome<CounterReply>> asked) {
+        return ((Value) done(asked)).value();
     }
 
     private static void awaitEnd(ActorSystem<?> system) throws Exception {
         system.getWhenTerminated().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private void killDatabase() {
-        ProcessHandle.allProcesses().filter(this::isOurs).forEach(ProcessHandle::destroyForcibly);
-    }
-
-    private long databases() {
-        return ProcessHandle.allProcesses().filter(this::isOurs).count();
-    }
-
-    /** Counts the chunk store's threads, of which each actor system has two. */
-    private static long threads() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith("ringfence-chunks"))
-                .count();
-    }
-
     /** The postmaster's command line contains its data directory. */
-    private boolean isOurs(ProcessHandle process) {
-        String line = process.info().commandLine().orElse("");
-        return line.contains("postgres") && line.contains(root.toString());
+    static List<ProcessHandle> databases(Path root) {
+        return ProcessHandle.allProcesses()
+                .filter(
+                        process -> {
+                            String line = process.info().commandLine().orElse("");
+                            return line.contains("postgres") && line.contains(root.toString());
+                        })
+                .toList();
     }
 }

@@ -1,17 +1,13 @@
 package io.ringfence;
 
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Codec;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.GroupSession;
-import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.protocol.EntryId;
@@ -19,7 +15,6 @@ import io.ringfence.protocol.InSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,36 +43,15 @@ class ServiceSessionsTest {
         node.close();
     }
 
-    private ActorSystem<Void> service() {
-        ActorSystem<Void> service =
-                ActorSystem.create(Behaviors.empty(), "test", TestSettings.service("service"));
-        Cluster.get(service)
-                .manager()
-                .tell(Join.create(Cluster.get(node.system()).selfMember().address()));
-        return service;
-    }
-
-    private static GroupClient<String, Long> counter(ActorSystem<?> service) {
-        return RingfenceClient.get(service).group("counter", CODEC);
-    }
-
-    private static void end(ActorSystem<?> service) {
-        service.terminate();
-        service.getWhenTerminated().toCompletableFuture().join();
-    }
-
-    private static void done(CompletionStage<? extends Outcome<?>> outcome) {
-        assertThat(outcome.toCompletableFuture().join()).isInstanceOf(Outcome.Done.class);
+    private static GroupClient<String, Long> counter(TestMember service) {
+        return RingfenceClient.get(service.system()).group("counter", CODEC);
     }
 
     @Test
     void aServiceThatStopsFreesItsSession() {
         for (int i = 0; i < 3; i++) {
-            ActorSystem<Void> service = service();
-            try {
+            try (TestMember service = TestMember.service().join(node)) {
                 done(counter(service).session().submit("1", TestNode.TIMEOUT));
-            } finally {
-                end(service);
             }
         }
         assertThat(node.get()).isEqualTo(3);
@@ -85,15 +59,12 @@ class ServiceSessionsTest {
 
     @Test
     void aServiceClosesASessionAndOpensAnother() {
-        ActorSystem<Void> service = service();
-        try {
+        try (TestMember service = TestMember.service().join(node)) {
             for (int i = 0; i < 3; i++) {
                 GroupSession<String, Long> session = counter(service).session();
                 done(session.submit("1", TestNode.TIMEOUT));
                 done(session.close(TestNode.TIMEOUT));
             }
-        } finally {
-            end(service);
         }
         assertThat(node.get()).isEqualTo(3);
     }
@@ -101,8 +72,7 @@ class ServiceSessionsTest {
     /** This happens to a service that opens a session in each of its actors. */
     @Test
     void tooManySessionsAreRejectedWithAdviceToShareOne() {
-        ActorSystem<Void> service = service();
-        try {
+        try (TestMember service = TestMember.service().join(node)) {
             GroupClient<String, Long> counter = counter(service);
             done(counter.session().submit("1", TestNode.TIMEOUT));
             Outcome<Long> refused =
@@ -113,8 +83,6 @@ class ServiceSessionsTest {
             assertThatThrownBy(refused::orElseThrow)
                     .hasMessageContaining("1 sessions are open")
                     .hasMessageContaining("share one");
-        } finally {
-            end(service);
         }
     }
 
@@ -127,10 +95,7 @@ class ServiceSessionsTest {
         }
         try (Nodes two = new Nodes(disks.subList(0, 2))) {
             GroupHandle<String, Long> group = two.first().group();
-            Outcome<OpenedSession> opened =
-                    group.openSession(TestNode.TIMEOUT).toCompletableFuture().join();
-            assertThat(opened).isInstanceOf(Outcome.Done.class);
-            EntryId session = ((Outcome.Done<OpenedSession>) opened).result().id();
+            EntryId session = two.first().openSession();
             done(group.closeSession(session, TestNode.TIMEOUT));
             done(group.submit("1", new InSession(session, 1, 1), TestNode.TIMEOUT));
         }

@@ -1,15 +1,11 @@
 package io.ringfence;
 
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.CoordinatedShutdown;
-import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.GroupClient;
@@ -18,7 +14,6 @@ import io.ringfence.api.GroupSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,13 +34,13 @@ class ServiceTest {
 
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
     private final List<TestNode> nodes = new ArrayList<>();
-    private ActorSystem<Void> service;
+    private TestMember service;
     private GroupClient<String, Long> counter;
 
     @BeforeEach
     void startService() {
-        service = ActorSystem.create(Behaviors.empty(), "test", TestSettings.service("service"));
-        counter = RingfenceClient.get(service).group("counter", CODEC);
+        service = TestMember.service();
+        counter = RingfenceClient.get(service.system()).group("counter", CODEC);
     }
 
     private void startNodes(String... voters) {
@@ -57,28 +52,20 @@ class ServiceTest {
 
     @AfterEach
     void stop() {
-        service.terminate();
-        service.getWhenTerminated().toCompletableFuture().join();
+        service.close();
         TestNode.closeAll(nodes);
     }
 
     private void join() {
-        Cluster.get(service)
-                .manager()
-                .tell(Join.create(Cluster.get(nodes.get(0).system()).selfMember().address()));
-    }
-
-    private static <R> R result(CompletableFuture<Outcome<R>> outcome) {
-        assertThat(outcome.join()).isInstanceOf(Outcome.Done.class);
-        return ((Outcome.Done<R>) outcome.join()).result();
+        service.join(nodes.get(0));
     }
 
     private long add(String amount) {
-        return result(counter.submit(amount, TestNode.TIMEOUT).toCompletableFuture());
+        return done(counter.submit(amount, TestNode.TIMEOUT));
     }
 
     private long get() {
-        return result(counter.query("get", TestNode.TIMEOUT).toCompletableFuture());
+        return done(counter.query("get", TestNode.TIMEOUT));
     }
 
     @Test
@@ -87,7 +74,7 @@ class ServiceTest {
         CompletableFuture<Outcome<Long>> early =
                 counter.submit("1", TestNode.TIMEOUT).toCompletableFuture();
         join();
-        assertThat(result(early)).isEqualTo(1);
+        assertThat(done(early)).isEqualTo(1);
         assertThat(add("2")).isEqualTo(3);
         assertThat(get()).isEqualTo(3);
     }
@@ -97,20 +84,15 @@ class ServiceTest {
         startNodes(VOTERS);
         for (TestNode node : nodes) {
             node.awaitMembersUp(VOTERS.length);
-            TestProbe.create(node.system())
-                    .awaitAssert(TestNode.TIMEOUT, () -> assertThat(closes(node)).isTrue());
+            node.await(() -> assertThat(closes(node)).isTrue());
         }
     }
 
     /** False until the leader has seen that all nodes support closing sessions. */
     private static boolean closes(TestNode node) {
-        GroupHandle<String, Long> group = node.group();
-        EntryId session = result(group.openSession(TestNode.TIMEOUT).toCompletableFuture()).id();
-        result(group.closeSession(session, TestNode.TIMEOUT).toCompletableFuture());
-        Outcome<Long> after =
-                group.submit("1", new InSession(session, 1, 1), TestNode.TIMEOUT)
-                        .toCompletableFuture()
-                        .join();
+        EntryId session = node.openSession();
+        done(node.group().closeSession(session, TestNode.TIMEOUT));
+        Outcome<Long> after = node.submit(session, 1, "1");
         return after.equals(new Outcome.Rejected<>(new Rejection.SessionExpired(session)));
     }
 
@@ -124,7 +106,7 @@ class ServiceTest {
         for (Consistency consistency : List.of(Consistency.atLeast(entry), Consistency.LEASE)) {
             CompletionStage<Outcome<Long>> read =
                     counter.query("get", consistency, TestNode.TIMEOUT);
-            assertThat(result(read.toCompletableFuture())).isEqualTo(7);
+            assertThat(done(read)).isEqualTo(7);
         }
     }
 
@@ -138,7 +120,7 @@ class ServiceTest {
                                 replyTo ->
                                         new GroupMessage.Submit<>("5", TestNode.TIMEOUT, replyTo),
                                 TestNode.TIMEOUT,
-                                service.scheduler())
+                                service.system().scheduler())
                         .toCompletableFuture()
                         .join();
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
@@ -200,9 +182,7 @@ class ServiceTest {
 
     /** Before all are up, a crashed node may be half of the cluster. */
     private void awaitMembers(int count) {
-        TestNode node = nodes.get(2);
-        node.serving()
-                .awaitAssert(TestNode.TIMEOUT, () -> assertThat(node.membersUp()).isEqualTo(count));
+        nodes.get(2).awaitMembersUp(count);
     }
 
     /** The numbers of increments that were done, and that had an unknown outcome. */
@@ -222,7 +202,7 @@ class ServiceTest {
 
     @Test
     void aGroupHasOneClientForEachOfAFewCodecs() {
-        RingfenceClient client = RingfenceClient.get(service);
+        RingfenceClient client = RingfenceClient.get(service.system());
         assertThat(client.group("counter", CODEC)).isSameAs(counter);
         Codec<String, Long> other = new Counter(true).codec();
         assertThat(client.group("counter", other))

@@ -55,12 +55,6 @@ class SessionsTest {
         return node.group().openSession(TestNode.TIMEOUT).toCompletableFuture().join();
     }
 
-    private EntryId open() {
-        Outcome<OpenedSession> outcome = opened();
-        assertThat(outcome).isInstanceOf(Outcome.Done.class);
-        return ((Outcome.Done<OpenedSession>) outcome).result().id();
-    }
-
     private Outcome<Long> submit(EntryId session, long sequence, long below, String command) {
         return node.group()
                 .submit(command, new InSession(session, sequence, below), TestNode.TIMEOUT)
@@ -71,16 +65,14 @@ class SessionsTest {
     @Test
     @DisplayName("C1 sent again after a restart from a snapshot, a command gets its first reply")
     void aSnapshotHoldsTheSessions() {
-        EntryId session = open();
+        EntryId session = node.openSession();
         Outcome<Long> first = submit(session, 1, 1, "5");
         assertThat(first).isInstanceOf(Outcome.Done.class);
         for (int i = 0; i < 25; i++) node.done("1");
-        node.serving()
-                .awaitAssert(
-                        TestNode.TIMEOUT,
-                        () ->
-                                assertThat(node.status().snapshot().index().value())
-                                        .isGreaterThan(session.index().value() + 5));
+        node.await(
+                () ->
+                        assertThat(node.status().snapshot().index().value())
+                                .isGreaterThan(session.index().value() + 5));
         restart("clock-offset = 10 minutes");
         node.done("1");
         assertThat(submit(session, 1, 1, "5")).isEqualTo(first);
@@ -90,7 +82,7 @@ class SessionsTest {
     @Test
     @DisplayName("C1 a session continues under a leader whose clock is an hour ahead")
     void aClockThatIsAnHourAheadExpiresNoSession() {
-        EntryId session = open();
+        EntryId session = node.openSession();
         Outcome<Long> first = submit(session, 1, 1, "5");
         restart("clock-offset = 1 hour");
         assertThat(submit(session, 1, 1, "5")).isEqualTo(first);
@@ -101,7 +93,7 @@ class SessionsTest {
     @Test
     @DisplayName("C2 after its time to live on the replicated clock a session has expired")
     void aSessionExpires() {
-        EntryId session = open();
+        EntryId session = node.openSession();
         assertThat(submit(session, 1, 1, "5")).isInstanceOf(Outcome.Done.class);
         restart("clock-offset = 121 minutes");
         Outcome<Long> expired = new Outcome.Rejected<>(new Rejection.SessionExpired(session));
@@ -116,7 +108,7 @@ class SessionsTest {
     @Test
     void noSessionIsOpenedOverTheLimit() {
         restart("sessions { open = 1, replies = 3 }");
-        EntryId one = open();
+        EntryId one = node.openSession();
         assertThat(opened())
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
@@ -160,11 +152,11 @@ class SessionsTest {
     @Test
     void aClosedSessionFreesItsSlotAtOnce() {
         restart("sessions { open = 1 }");
-        EntryId one = open();
+        EntryId one = node.openSession();
         assertThat(submit(one, 1, 1, "5")).isInstanceOf(Outcome.Done.class);
         assertThat(node.group().closeSession(one, TestNode.TIMEOUT).toCompletableFuture().join())
                 .isInstanceOf(Outcome.Done.class);
-        EntryId next = open();
+        EntryId next = node.openSession();
         assertThat(submit(one, 1, 1, "5"))
                 .isEqualTo(new Outcome.Rejected<>(new Rejection.SessionExpired(one)));
         assertThat(submit(next, 1, 1, "5")).isInstanceOf(Outcome.Done.class);

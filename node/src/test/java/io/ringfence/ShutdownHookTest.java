@@ -59,17 +59,7 @@ class ShutdownHookTest {
                 %s
                 """
                         .formatted(port, port, settings);
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.getName(),
-                        root.resolve("r1").toString(),
-                        all)
-                .redirectErrorStream(true)
-                .start();
+        return TestJvm.of("-XX:+UseSerialGC", program, root.resolve("r1").toString(), all).start();
     }
 
     private static List<String> readTo(String last, BufferedReader output) throws IOException {

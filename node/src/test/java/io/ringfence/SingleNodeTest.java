@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,10 +188,7 @@ class SingleNodeTest {
         disk.failPermanently();
         assertThat(node.submit("1")).isInstanceOf(Outcome.Unknown.class);
         await(state, ServingState.Poisoned.class::isInstance);
-        node.system()
-                .getWhenTerminated()
-                .toCompletableFuture()
-                .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        node.awaitEnd();
         assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
     }
 

@@ -33,7 +33,7 @@ class SnapshotsTest {
         for (int i = 0; i < 3; i++) nodes.add(startNode(i));
         nodes.forEach(node -> node.join(nodes.get(0)));
         assertThat(nodes.get(0).done("1")).isEqualTo(1);
-        awaitMembers(nodes.get(0), 3);
+        nodes.get(0).awaitMembersUp(3);
     }
 
     @AfterEach
@@ -43,11 +43,6 @@ class SnapshotsTest {
 
     private TestNode startNode(int i) {
         return TestNode.start(VOTERS[i], disks.get(i), new Counter(false), NOTHING_HELD, VOTERS);
-    }
-
-    private static void awaitMembers(TestNode node, int count) {
-        node.serving()
-                .awaitAssert(TestNode.TIMEOUT, () -> assertThat(node.membersUp()).isEqualTo(count));
     }
 
     /**
@@ -70,9 +65,7 @@ class SnapshotsTest {
         add(35);
         nodes.get(0).awaitCaughtUp();
         nodes.get(0)
-                .serving()
-                .awaitAssert(
-                        TestNode.TIMEOUT,
+                .await(
                         () -> {
                             assertThat(nodes.get(0).cluster())
                                     .extracting(s -> s.snapshot().index().value())
@@ -82,7 +75,6 @@ class SnapshotsTest {
                                         .extracting(s -> s.entryId().index().value())
                                         .containsExactlyInAnyOrder(20L, 30L);
                             }
-                            return null;
                         });
     }
 
@@ -94,9 +86,7 @@ class SnapshotsTest {
         add(1);
         nodes.get(0).awaitCaughtUp();
         nodes.get(0)
-                .serving()
-                .awaitAssert(
-                        TestNode.TIMEOUT,
+                .await(
                         () -> {
                             assertThat(nodes.get(0).cluster())
                                     .extracting(ReplicaStatus::snapshot)
@@ -106,16 +96,12 @@ class SnapshotsTest {
                                         .hasSize(1)
                                         .isEqualTo(MemoryChunks.contents(disks.get(0).name()));
                             }
-                            return null;
                         });
     }
 
     /** Requests the snapshot at a node that need not be the leader's. */
     private EntryId marked() {
-        Outcome<EntryId> outcome =
-                nodes.get(2).group().snapshot(TestNode.TIMEOUT).toCompletableFuture().join();
-        assertThat(outcome).isInstanceOf(Outcome.Done.class);
-        return ((Outcome.Done<EntryId>) outcome).result();
+        return TestMember.done(nodes.get(2).group().snapshot(TestNode.TIMEOUT));
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.ringfence;
 
+import static ch.qos.logback.classic.Level.WARN;
 import static io.ringfence.Alarms.publish;
+import static io.ringfence.TestMember.done;
 import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,11 +15,11 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -29,8 +31,8 @@ class SqlOutboxPositionTest {
     @TempDir private static Path data;
     private static ReadModel model;
 
-    @RegisterExtension final DeliveryLog log = new DeliveryLog();
-    private final Disk disk = AlarmNode.disk();
+    @AutoClose final CapturedLog log = new CapturedLog("io.ringfence.internal.delivery", WARN);
+    private final Disk disk = Disk.empty();
     private AlarmNode live;
 
     @BeforeAll
@@ -69,7 +71,7 @@ class SqlOutboxPositionTest {
         written("a");
         Runnable restore = model.backUp();
         written("lost");
-        long at = AlarmNode.done(live.group.snapshot(TIMEOUT)).index().value();
+        long at = done(live.group().snapshot(TIMEOUT)).index().value();
         live.await(
                 () ->
                         assertThat(live.status().snapshot().index().value())
@@ -81,8 +83,8 @@ class SqlOutboxPositionTest {
         deliver(live);
 
         live.awaitStopped(OUT, "gap");
-        AlarmNode.done(live.group.acceptPosition(OUT, TIMEOUT));
-        AlarmNode.done(live.group.newEpoch(TIMEOUT));
+        done(live.group().acceptPosition(OUT, TIMEOUT));
+        done(live.group().newEpoch(TIMEOUT));
         written("b");
         assertThat(model.events()).containsExactly("a", "b");
     }
@@ -91,7 +93,7 @@ class SqlOutboxPositionTest {
     void aSecondGroupOfTheSameNameStopsAndTheFirstLosesNothing() {
         deliver(live);
         written("a");
-        try (AlarmNode staging = AlarmNode.alone(AlarmNode.disk(), "")) {
+        try (AlarmNode staging = AlarmNode.alone(Disk.empty(), "")) {
             for (int i = 0; i < 8; i++) staging.write(publish(OUT, "staging"));
             deliver(staging);
 
@@ -108,12 +110,12 @@ class SqlOutboxPositionTest {
         for (int i = 0; i < 5; i++) live.write(new Alarms.Note("n"));
         deliver(live);
         written("a");
-        try (AlarmNode next = AlarmNode.alone(AlarmNode.disk(), "")) {
+        try (AlarmNode next = AlarmNode.alone(Disk.empty(), "")) {
             next.write(publish(OUT, "next"));
             deliver(next);
             next.awaitStopped(OUT, "foreign");
 
-            AlarmNode.done(next.group.acceptPosition(OUT, TIMEOUT));
+            done(next.group().acceptPosition(OUT, TIMEOUT));
 
             next.awaitDelivered(OUT);
             live.write(publish(OUT, "b"));
@@ -134,7 +136,7 @@ class SqlOutboxPositionTest {
         live.write(publish(OUT, "b"));
 
         live.awaitStopped(OUT, "foreign");
-        AlarmNode.done(live.group.acceptPosition(OUT, TIMEOUT));
+        done(live.group().acceptPosition(OUT, TIMEOUT));
         live.awaitDelivered(OUT);
         assertThat(model.events()).containsExactly("a", "b");
     }
@@ -160,7 +162,7 @@ class SqlOutboxPositionTest {
                                 at.epoch().value(),
                                 at.index().value(),
                                 old.get(0).time().toEpochMilli()));
-        try (AlarmNode staging = AlarmNode.alone(AlarmNode.disk(), "")) {
+        try (AlarmNode staging = AlarmNode.alone(Disk.empty(), "")) {
             deliver(staging);
             staging.awaitStopped(OUT, "foreign");
         }
@@ -177,7 +179,7 @@ class SqlOutboxPositionTest {
     @Test
     void twoGroupsOfTheSameNameHaveDifferentKeys() {
         List<Published<String>> calls = new CopyOnWriteArrayList<>();
-        try (AlarmNode other = AlarmNode.alone(AlarmNode.disk(), "")) {
+        try (AlarmNode other = AlarmNode.alone(Disk.empty(), "")) {
             for (AlarmNode node : List.of(live, other)) {
                 node.write(publish(OUT, "a"));
                 node.deliver(

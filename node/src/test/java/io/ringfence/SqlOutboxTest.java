@@ -1,6 +1,8 @@
 package io.ringfence;
 
+import static ch.qos.logback.classic.Level.WARN;
 import static io.ringfence.Alarms.publish;
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,11 +30,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -45,12 +47,12 @@ class SqlOutboxTest {
     private static ReadModel model;
     private static AlarmNode node;
 
-    @RegisterExtension final DeliveryLog log = new DeliveryLog();
+    @AutoClose final CapturedLog log = new CapturedLog("io.ringfence.internal.delivery", WARN);
 
     @BeforeAll
     static void start() throws InterruptedException {
         model = new ReadModel(data);
-        node = AlarmNode.alone(AlarmNode.disk(), "");
+        node = AlarmNode.alone(Disk.empty(), "");
     }
 
     @BeforeEach
@@ -115,9 +117,12 @@ class SqlOutboxTest {
         node.await(() -> assertThat(node.outbox("poison").events()).isEqualTo(2));
         assertThat(model.events()).containsExactly("a", "b", "c");
 
-        AlarmNode.done(
-                node.group.skip(
-                        "poison", node.outbox("poison").oldest().orElseThrow(), TestNode.TIMEOUT));
+        done(
+                node.group()
+                        .skip(
+                                "poison",
+                                node.outbox("poison").oldest().orElseThrow(),
+                                TestNode.TIMEOUT));
 
         node.awaitDelivered("poison");
         assertThat(model.events()).containsExactly("a", "b", "c", "d");
@@ -222,7 +227,7 @@ class SqlOutboxTest {
         EntryId entry = node.outbox("single").oldest().orElseThrow();
         node.await(() -> assertThat(log.text()).contains("event " + entry + ".1: "));
 
-        AlarmNode.done(node.group.skip("single", entry, 1, TestNode.TIMEOUT));
+        done(node.group().skip("single", entry, 1, TestNode.TIMEOUT));
 
         node.awaitDelivered("single");
         assertThat(model.events()).containsExactly("a", "b");
@@ -233,7 +238,11 @@ class SqlOutboxTest {
         node.deliver(Outbox.jdbcBatches("gap", model.source(), ReadModel::insert));
         node.write(publish("gap", "a"));
         node.awaitDelivered("gap");
-        assertThat(node.group.acceptPosition("gap", TestNode.TIMEOUT).toCompletableFuture().join())
+        assertThat(
+                        node.group()
+                                .acceptPosition("gap", TestNode.TIMEOUT)
+                                .toCompletableFuture()
+                                .join())
                 .asString()
                 .contains("nothing to accept");
         Runnable restore = model.backUp();
@@ -252,7 +261,7 @@ class SqlOutboxTest {
             assertThat(node.gauge("ringfence.outbox.stopped", "gap")).isEqualTo(1);
             assertThat(model.events()).containsExactly("a");
 
-            AlarmNode.done(node.group.acceptPosition("gap", TestNode.TIMEOUT));
+            done(node.group().acceptPosition("gap", TestNode.TIMEOUT));
 
             node.awaitDelivered("gap");
             assertThat(model.events()).containsExactly("a", next);
@@ -340,13 +349,13 @@ class SqlOutboxTest {
         node.write(publish("filled", "m before the query"));
         Outcome.Done<Alarms.Counts> read =
                 (Outcome.Done<Alarms.Counts>)
-                        node.group
+                        node.group()
                                 .query(new Alarms.Read(), TestNode.TIMEOUT)
                                 .toCompletableFuture()
                                 .join();
         node.write(publish("filled", "m after the query"));
 
-        AlarmNode.done(node.group.skip("filled", read.at(), TestNode.TIMEOUT));
+        done(node.group().skip("filled", read.at(), TestNode.TIMEOUT));
         node.deliver(Outbox.jdbcBatches("filled", model.source(), ReadModel::insert));
 
         node.awaitDelivered("filled");

@@ -1,6 +1,8 @@
 package io.ringfence;
 
+import static ch.qos.logback.classic.Level.WARN;
 import static io.ringfence.Alarms.publish;
+import static io.ringfence.TestMember.done;
 import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,7 +19,6 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TermFence;
 import io.ringfence.protocol.TokenFence;
-import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
@@ -38,12 +39,12 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Outboxes, leader tasks and fence tables whose connections to PostgreSQL stall. */
@@ -64,28 +65,28 @@ class StalledSqlTest {
     /** Waits half a second for a lock. */
     private static AlarmNode node;
 
-    @RegisterExtension final DeliveryLog log = new DeliveryLog();
+    @AutoClose final CapturedLog log = new CapturedLog("io.ringfence.internal.delivery", WARN);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Registration> registered = new ArrayList<>();
     private final HikariDataSource pool = new HikariDataSource();
-    private StallingProxy proxy;
+    private TcpProxy proxy;
     private DataSource proxied;
 
     @BeforeAll
     static void start() throws InterruptedException {
         model = new ReadModel(data);
-        node = AlarmNode.alone(AlarmNode.disk(), "ringfence.outbox.statement-timeout = 3 s");
+        node = AlarmNode.alone(Disk.empty(), "ringfence.outbox.statement-timeout = 3 s");
     }
 
     @BeforeEach
-    void openProxy() throws IOException {
+    void openProxy() {
         model.execute("TRUNCATE events");
-        proxy = new StallingProxy(model.port());
+        proxy = new TcpProxy(model.port());
         proxied = model.source(proxy.port());
     }
 
     @AfterEach
-    void closeProxy() throws IOException {
+    void closeProxy() {
         registered.forEach(Registration::close);
         proxy.close();
         pool.close();
@@ -139,9 +140,9 @@ class StalledSqlTest {
                                     ReadModel.insert(sql, batch);
                                 })));
         awaitStalledInBatch();
-        StallingProxy.Link stalled = proxy.newest();
+        TcpProxy.Connection stalled = proxy.newest();
 
-        AlarmNode.done(node.group.newEpoch(TIMEOUT));
+        done(node.group().newEpoch(TIMEOUT));
 
         node.awaitDelivered("paused");
         assertThat(stalled.isClosedByClient()).as("aborted with its epoch").isTrue();
@@ -224,7 +225,7 @@ class StalledSqlTest {
     @Test
     void theConnectionOfAFenceTableIsAbortedWhenTheEpochOfItsTaskEnds() throws SQLException {
         TokenFenceTable fence = TokenFenceTable.open(model.source(), "task");
-        CompletableFuture<StallingProxy.Link> stalled = new CompletableFuture<>();
+        CompletableFuture<TcpProxy.Connection> stalled = new CompletableFuture<>();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         LeaderTask task =
                 leadership -> {
@@ -237,10 +238,10 @@ class StalledSqlTest {
                         failure.complete(e);
                     }
                 };
-        registered.add(node.group.whileLeading("fenced", task));
+        registered.add(node.group().whileLeading("fenced", task));
         node.await(() -> assertThat(stalled.join().isStalled()).isTrue());
 
-        AlarmNode.done(node.group.newEpoch(TIMEOUT));
+        done(node.group().newEpoch(TIMEOUT));
 
         assertThat(failure.join()).rootCause().isExactlyInstanceOf(SocketException.class);
     }

@@ -103,7 +103,7 @@ class StoppedReplicaAnswersTest {
         NODES.get(0)
                 .await(
                         () ->
-                                assertThat(join(r1.status()).rules().map(RulesStatus::version))
+                                assertThat(join(r1.status()).versions().map(VersionStatus::version))
                                         .contains(1));
         join(r1.transfer("r1", TIMEOUT)).orElseThrow();
         EntryId before = at(r1.session().submit("1", TIMEOUT));

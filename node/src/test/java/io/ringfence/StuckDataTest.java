@@ -42,7 +42,7 @@ class StuckDataTest {
                 done(host.group(group).submit(new Name("bob"), TIMEOUT));
             }
             for (HostedGroup<?, ?> group : host.groups()) {
-                assertThat(StuckGroups.status(group).rules().orElseThrow().format())
+                assertThat(StuckGroups.status(group).versions().orElseThrow().format())
                         .isEqualTo(SteadyTime.FORMAT);
                 StuckGroups.snapshot(host, group);
             }

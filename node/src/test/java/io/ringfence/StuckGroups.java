@@ -2,7 +2,6 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
@@ -243,7 +242,9 @@ final class StuckGroups {
         String address = "127.0.0.1:" + TestPorts.free();
         String shortTail = "ringfence.snapshots { tail-entries = 1, tail-size = 1 }";
         return ReplicaSetup.of(LONG_KEY, directory)
-                .withOverrides(ConfigFactory.parseString(shortTail))
+                .withOverrides(
+                        ConfigFactory.parseString(shortTail)
+                                .withFallback(TestSettings.QUICK_CLUSTER))
                 .withoutShutdownHook()
                 .withNode("r1", address)
                 .withSeeds(address);
@@ -262,7 +263,6 @@ final class StuckGroups {
     /** Returns when the snapshot is stored. */
     static void snapshot(ReplicaHost<?, ?> host, HostedGroup<?, ?> group) {
         var at = done(group.handle().thenCompose(handle -> handle.snapshot(TIMEOUT))).result();
-        TestProbe.create(host.system())
-                .awaitAssert(TIMEOUT, () -> assertThat(status(group).snapshot()).isEqualTo(at));
+        TestMember.await(host.system(), () -> assertThat(status(group).snapshot()).isEqualTo(at));
     }
 }

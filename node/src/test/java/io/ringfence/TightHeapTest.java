@@ -38,17 +38,10 @@ class TightHeapTest {
         Path output = root.resolve("output");
         Path data = root.resolve("r1");
         Process node =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx136m",
-                                "-XX:+UseG1GC",
-                                "-XX:+ExitOnOutOfMemoryError",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Program.class.getName(),
+                TestJvm.of(
+                                "-Xmx136m -XX:+UseG1GC -XX:+ExitOnOutOfMemoryError",
+                                Program.class,
                                 data.toString())
-                        .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .start();
         try {

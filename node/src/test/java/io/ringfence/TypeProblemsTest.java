@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.CoordinatedShutdown;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
-import io.ringfence.api.Outcome;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event.GroupFounded;
 import java.nio.file.Path;
@@ -76,9 +74,7 @@ class TypeProblemsTest {
     }
 
     private static long add(GroupHandle<String, Long> group) {
-        Outcome<Long> outcome = group.session().submit("1", WITHIN).toCompletableFuture().join();
-        assertThat(outcome).isInstanceOf(Outcome.Done.class);
-        return ((Outcome.Done<Long>) outcome).result();
+        return TestMember.done(group.session().submit("1", WITHIN));
     }
 
     @Test
@@ -136,12 +132,9 @@ class TypeProblemsTest {
         try (var host = setup(counter).withGroup(unsealed).start()) {
             assertThat(add(host.group().toCompletableFuture().join())).isEqualTo(2);
             HostedGroup<Unsealed.Add, Long> failed = host.group(unsealed);
-            TestProbe.create(host.system())
-                    .awaitAssert(
-                            WITHIN,
-                            () ->
-                                    assertThat(failed.serving())
-                                            .isInstanceOf(ServingState.Poisoned.class));
+            TestMember.await(
+                    host.system(),
+                    () -> assertThat(failed.serving()).isInstanceOf(ServingState.Poisoned.class));
             assertThat(failed.readiness().toCompletableFuture().join().toString())
                     .contains("the new group unsealed does not start");
             var refused = failed.submit(new Unsealed.Add(1), Duration.ofMillis(100));
@@ -154,6 +147,7 @@ class TypeProblemsTest {
     private ReplicaSetup<String, Long> setup(Group<Long, String, Long> group) {
         String address = "127.0.0.1:" + TestPorts.free();
         return ReplicaSetup.of(group, root.resolve("r1"))
+                .withOverrides(TestSettings.QUICK_CLUSTER)
                 .withNode("r1", address)
                 .withSeeds(address);
     }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -54,12 +53,9 @@ class UnreadableStateTest {
         nodes.get(0).done("1");
         while (nodes.get(0).get() < 24) nodes.get(0).submit("1");
         nodes.get(0)
-                .serving()
-                .awaitAssert(
-                        TestNode.TIMEOUT,
+                .await(
                         () -> {
                             assertThat(snapshots()).allSatisfy(s -> assertThat(s).hasSize(2));
-                            return null;
                         });
         TestNode.closeAll(nodes);
     }
@@ -71,10 +67,7 @@ class UnreadableStateTest {
         disks.forEach(disk -> disk.watch(written::add));
         start(new Counter(false, reading), voters);
         for (TestNode node : nodes) {
-            node.system()
-                    .getWhenTerminated()
-                    .toCompletableFuture()
-                    .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            node.awaitEnd();
             assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
         }
         assertThat(written).isEmpty();

@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.NotUsed;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import io.ringfence.api.Change;
@@ -39,7 +35,7 @@ class WatchTest {
 
     private final List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
     private final List<TestNode> nodes = new ArrayList<>();
-    private ActorSystem<Void> service;
+    private TestMember service;
     private GroupClient<String, Long> counter;
 
     private void start(String... voters) {
@@ -47,16 +43,15 @@ class WatchTest {
             nodes.add(TestNode.start(voters[i], disks.get(i), new Counter(), voters));
         }
         nodes.forEach(node -> node.join(nodes.get(0)));
-        service = member("service");
-        counter = RingfenceClient.get(service).group("counter", new Counter().codec());
+        service = TestMember.service().join(nodes.get(0));
+        counter = RingfenceClient.get(service.system()).group("counter", new Counter().codec());
         nodes.get(0).awaitMembersUp(voters.length + 1);
         nodes.get(0).lead();
     }
 
     @AfterEach
     void stop() {
-        service.terminate();
-        service.getWhenTerminated().toCompletableFuture().join();
+        service.close();
         TestNode.closeAll(nodes);
     }
 
@@ -64,24 +59,10 @@ class WatchTest {
         return TestNode.start(VOTERS[i], disks.get(i), new Counter(), VOTERS);
     }
 
-    /** A member of the cluster that runs no replica. */
-    private ActorSystem<Void> member(String role) {
-        ActorSystem<Void> system =
-                ActorSystem.create(Behaviors.empty(), "test", TestSettings.service(role));
-        Cluster.get(system)
-                .manager()
-                .tell(Join.create(Cluster.get(nodes.get(0).system()).selfMember().address()));
-        return system;
-    }
-
     /** Adds one that many times, while the leader may change. */
     private void add(int times) {
         var session = counter.session();
-        for (int i = 0; i < times; i++) {
-            Outcome<Long> outcome =
-                    session.submit("1", TestNode.TIMEOUT).toCompletableFuture().join();
-            assertThat(outcome).isInstanceOf(Outcome.Done.class);
-        }
+        for (int i = 0; i < times; i++) TestMember.done(session.submit("1", TestNode.TIMEOUT));
     }
 
     private static List<Long> upTo(long last) {
@@ -90,7 +71,7 @@ class WatchTest {
 
     private CompletableFuture<List<Change<Long>>> first(
             int count, Source<Change<Long>, NotUsed> watch) {
-        return watch.take(count).runWith(Sink.seq(), service).toCompletableFuture();
+        return watch.take(count).runWith(Sink.seq(), service.system()).toCompletableFuture();
     }
 
     private static void assertAll(List<Change<Long>> changes) {
@@ -184,18 +165,15 @@ class WatchTest {
         restart(1);
         nodes.get(2).close();
         nodes.get(0).awaitMembersUp(3);
-        ActorSystem<Void> silent = member(RingfenceConfig.roleOf(ReplicaId.of(VOTERS[2])));
-        try {
+        String role = RingfenceConfig.roleOf(ReplicaId.of(VOTERS[2]));
+        try (TestMember silent = new TestMember(TestSettings.service(role)).join(nodes.get(0))) {
             nodes.get(0).awaitMembersUp(4);
             Outcome<Changes<Long>> outcome = changesAt(0);
             assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
             assertThat(((Outcome.Rejected<Changes<Long>>) outcome).rejection())
                     .isInstanceOf(Rejection.NotServing.class)
                     .asString()
-                    .contains(Cluster.get(silent).selfMember().address().toString());
-        } finally {
-            silent.terminate();
-            silent.getWhenTerminated().toCompletableFuture().join();
+                    .contains(silent.self().address().toString());
         }
     }
 
@@ -222,7 +200,7 @@ class WatchTest {
     void anActorPollsForSuccessiveChanges() {
         start("r1");
         add(2);
-        TestProbe<Outcome<Changes<Long>>> probe = TestProbe.create(service);
+        TestProbe<Outcome<Changes<Long>>> probe = TestProbe.create(service.system());
         Index from = FIRST;
         List<Change<Long>> all = new ArrayList<>();
         while (all.size() < 2) {
@@ -242,7 +220,7 @@ class WatchTest {
     void aServiceIsNotifiedOfTheServingState() {
         start(VOTERS);
         add(1);
-        TestProbe<ServingState> probe = TestProbe.create(ServingState.class, service);
+        TestProbe<ServingState> probe = TestProbe.create(ServingState.class, service.system());
         counter.ref().tell(new GroupMessage.SubscribeServing<>(probe.getRef()));
         ServingState.Serving before = serving(probe);
         add(1);

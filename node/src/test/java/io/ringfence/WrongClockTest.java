@@ -4,17 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** A group of three whose leader has a clock that is a month ahead. */
 @Tag("ci")
@@ -23,25 +19,17 @@ class WrongClockTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final String WARNING = "the clock of r1 is 30 days ahead of the agreed time";
 
-    private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-    private final Level level = root.getLevel();
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    @AutoClose private final CapturedLog log = new CapturedLog("", Level.WARN);
     private List<AlarmNode> nodes = List.of();
 
     @BeforeEach
     void start() {
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        root.addAppender(log);
-        root.setLevel(Level.WARN);
         String ahead = "ringfence { clock-offset = 30 d, leader.clock-jump = 31 d }";
         nodes = AlarmNode.three(replica -> replica.equals("r1") ? ahead : "");
     }
 
     @AfterEach
     void stop() {
-        root.setLevel(level);
-        root.detachAppender(log);
         AlarmNode.closeAll(nodes);
     }
 
@@ -70,14 +58,13 @@ class WrongClockTest {
                 .isCloseTo((double) MONTH.toSeconds(), within((double) HOUR.toSeconds()));
         assertThat(leader.meters.get("ringfence.clock.ahead").gauge().value())
                 .isCloseTo(0, within((double) HOUR.toSeconds()));
-        assertThat(log.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
+        assertThat(log.lines())
                 .anyMatch(line -> line.contains(WARNING))
                 .anyMatch(line -> line.startsWith("ringfence.leader.clock-jump is ignored"));
     }
 
     private static ClockStatus clockAsSeenBy(AlarmNode node) {
-        List<ReplicaStatus> all = node.group.cluster().toCompletableFuture().join();
+        List<ReplicaStatus> all = node.cluster();
         assertThat(all.get(0).clock()).as("the clocks in the status of r1").isPresent();
         return all.get(0).clock().orElseThrow();
     }

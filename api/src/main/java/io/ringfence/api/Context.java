@@ -1,7 +1,9 @@
 package io.ringfence.api;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.effects.Metadata;
 import java.time.Instant;
+import java.util.Map;
 
 /**
  * The log position and the time of a command. They are the same on every replica.
@@ -16,8 +18,20 @@ import java.time.Instant;
  * @param steadyMillis {@code timeMillis} minus all steps of the replicated clock so far. It never
  *     decreases, and advances only as time elapses, so use it for a TTL. It is not a date: compare
  *     it only with other steady times of the same group
+ * @param metadata the strings that the command was submitted with, in the order of their keys. The
+ *     command of an outbox's handler has those of its event. Empty for queries and timers
  */
-public record Context(EntryId entryId, long timeMillis, int version, long steadyMillis) {
+public record Context(
+        EntryId entryId,
+        long timeMillis,
+        int version,
+        long steadyMillis,
+        Map<String, String> metadata) {
+    /** Creates a context without metadata. */
+    public Context(EntryId entryId, long timeMillis, int version, long steadyMillis) {
+        this(entryId, timeMillis, version, steadyMillis, Metadata.NONE.values());
+    }
+
     /** Creates a context for a group whose clock was never stepped. */
     public Context(EntryId entryId, long timeMillis, int version) {
         this(entryId, timeMillis, version, timeMillis);

@@ -6,6 +6,7 @@ import akka.stream.javadsl.Source;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ServingState;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -28,6 +29,19 @@ public interface GroupClient<C, R> {
      * @param within at most a day
      */
     CompletionStage<Outcome<R>> submit(C command, Duration within);
+
+    /**
+     * Submits a command with a few strings, such as the name of a user. {@link Context#metadata},
+     * the events in outboxes and the inspector show them. They are dropped while a member of the
+     * group runs a build before data format 3.
+     *
+     * @param metadata at most 16 keys, and 2,048 characters in all; otherwise the outcome is {@code
+     *     Rejected(BadRequest)}
+     */
+    default CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
+        return submit(command, within);
+    }
 
     /**
      * Runs a query on a state that includes everything that was {@code Done} before the call

@@ -3,6 +3,7 @@ package io.ringfence.api;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -32,6 +33,12 @@ public interface GroupSession<C, R> {
      * @param within at most a day
      */
     CompletionStage<Outcome<R>> submit(C command, Duration within);
+
+    /** Submits a command with metadata: see {@link GroupClient#submit(Object, Map, Duration)}. */
+    default CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
+        return submit(command, within);
+    }
 
     /**
      * Closes the session, which frees its slot at once. Otherwise a session stays until its TTL

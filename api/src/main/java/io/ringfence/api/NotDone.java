@@ -6,7 +6,10 @@ public final class NotDone extends RuntimeException {
 
     private final transient Outcome<?> outcome;
 
-    NotDone(Outcome<?> outcome) {
+    /**
+     * @hidden
+     */
+    public NotDone(Outcome<?> outcome) {
         super(describe(outcome));
         this.outcome = outcome;
     }

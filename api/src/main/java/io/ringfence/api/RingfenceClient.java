@@ -5,14 +5,12 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.actor.typed.Props;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
+import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.LibraryDefaults;
-import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.ClientActor;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.GroupBehavior;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.ServingWatcher;
@@ -35,7 +33,7 @@ import java.util.concurrent.CompletionStage;
  * }</pre>
  */
 public final class RingfenceClient implements Extension {
-    private static final ExtensionId<RingfenceClient> ID = new Id();
+    private static final FactoryId<RingfenceClient> ID = new FactoryId<>(RingfenceClient::new);
     private static final String SETTINGS = "ringfence.client";
     private static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
 
@@ -46,7 +44,6 @@ public final class RingfenceClient implements Extension {
     private static final int CODECS_MAX = 16;
 
     private final ActorSystem<?> system;
-    private final Config settings;
 
     /** Artery silently drops a message that exceeds the frame size, so no response would come. */
     private final int commandBytesMax;
@@ -56,7 +53,7 @@ public final class RingfenceClient implements Extension {
     private RingfenceClient(ActorSystem<?> system) {
         this.system = system;
         LibraryDefaults.check(system.settings().config(), Map.of("ringfence-api", SETTINGS));
-        this.settings = system.settings().config().getConfig(SETTINGS);
+        Config settings = system.settings().config().getConfig(SETTINGS);
         long frame = system.settings().config().getBytes(FRAME) - ENVELOPE_BYTES;
         this.commandBytesMax = (int) Math.min(settings.getBytes("command-size"), frame);
     }
@@ -102,18 +99,8 @@ public final class RingfenceClient implements Extension {
      *     contains
      */
     private <C, R> GroupClient<C, R> start(String name, Codec<C, R> codec, String suffix) {
-        ActorRef<ClientActor.Command> actor =
-                system.systemActorOf(
-                        ClientActor.create(name, settings),
-                        "ringfence-client-" + name + suffix,
-                        Props.empty());
-        Requester<C, R> requester =
-                new Requester<>(
-                        new Callbacks(name, system.executionContext()),
-                        codec,
-                        commandBytesMax,
-                        system,
-                        request -> actor.tell(new ClientActor.Send(request)));
+        String actor = "ringfence-client-" + name + suffix;
+        Requester<C, R> requester = ClientActor.start(system, actor, name, codec, commandBytesMax);
         ActorRef<GroupMessage<C, R>> ref =
                 system.systemActorOf(
                         groupBehavior(requester),
@@ -133,7 +120,13 @@ public final class RingfenceClient implements Extension {
             implements GroupClient<C, R> {
         @Override
         public CompletionStage<Outcome<R>> submit(C command, Duration within) {
-            return requester.request(ClientRequest.Kind.COMMAND, command, within);
+            return requester.submit(command, within);
+        }
+
+        @Override
+        public CompletionStage<Outcome<R>> submit(
+                C command, Map<String, String> metadata, Duration within) {
+            return requester.submit(command, metadata, within);
         }
 
         @Override
@@ -165,13 +158,6 @@ public final class RingfenceClient implements Extension {
         @Override
         public void subscribeServing(ActorRef<ServingState> subscriber) {
             ref.tell(new GroupMessage.SubscribeServing<>(subscriber));
-        }
-    }
-
-    private static final class Id extends ExtensionId<RingfenceClient> {
-        @Override
-        public RingfenceClient createExtension(ActorSystem<?> system) {
-            return new RingfenceClient(system);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.ringfence.machines;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.Codec;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.machines.CounterCommand.Add;
 import io.ringfence.machines.CounterCommand.CompareAndSet;
 import io.ringfence.machines.CounterCommand.Get;
@@ -23,12 +23,8 @@ final class CounterCodec implements Codec<CounterCommand, CounterReply> {
 
     @Override
     public CounterCommand decodeCommand(byte[] bytes) {
-        CounterProto.Command in;
-        try {
-            in = CounterProto.Command.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no command of a counter: " + e.getMessage(), e);
-        }
+        CounterProto.Command in =
+                ProtoValues.parse(CounterProto.Command.parser(), bytes, "no command of a counter");
         return switch (in.getKindCase()) {
             case ADD -> new Add(in.getAdd().getDelta());
             case GET -> new Get();
@@ -52,12 +48,8 @@ final class CounterCodec implements Codec<CounterCommand, CounterReply> {
 
     @Override
     public CounterReply decodeReply(byte[] bytes) {
-        CounterProto.Reply in;
-        try {
-            in = CounterProto.Reply.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no reply of a counter: " + e.getMessage(), e);
-        }
+        CounterProto.Reply in =
+                ProtoValues.parse(CounterProto.Reply.parser(), bytes, "no reply of a counter");
         return switch (in.getKindCase()) {
             case VALUE -> new Value(in.getValue().getValue());
             case MISMATCH -> new Mismatch(in.getMismatch().getValue());

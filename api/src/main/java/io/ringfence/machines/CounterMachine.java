@@ -1,11 +1,11 @@
 package io.ringfence.machines;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.machines.CounterCommand.Add;
 import io.ringfence.machines.CounterCommand.CompareAndSet;
 import io.ringfence.machines.CounterCommand.Get;
@@ -76,11 +76,8 @@ final class CounterMachine implements StateMachine<Long, CounterCommand, Counter
 
         @Override
         public Long decode(Iterator<byte[]> records) {
-            try {
-                return CounterProto.Kept.parseFrom(records.next()).getValue();
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalArgumentException("no counter: " + e.getMessage(), e);
-            }
+            return ProtoValues.parse(CounterProto.Kept.parser(), records.next(), "no counter")
+                    .getValue();
         }
     }
 }

@@ -150,7 +150,6 @@ public final class KeyTree extends AbstractMap<String, Value> {
                 nodes[depth - 1] = (Object[]) nodes[depth][slots[depth]];
                 slots[depth - 1] = 1;
             }
-            Prefetch.values(nodes[0]);
             return true;
         }
 

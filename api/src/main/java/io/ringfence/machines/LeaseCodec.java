@@ -1,7 +1,7 @@
 package io.ringfence.machines;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.Codec;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.machines.LeaseCommand.Acquire;
 import io.ringfence.machines.LeaseCommand.Check;
 import io.ringfence.machines.LeaseCommand.Release;
@@ -43,11 +43,8 @@ final class LeaseCodec implements Codec<LeaseCommand, LeaseReply> {
 
     @Override
     public LeaseCommand decodeCommand(byte[] bytes) {
-        try {
-            return command(LeasesProto.Command.parseFrom(bytes));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no command of leases: " + e.getMessage(), e);
-        }
+        return command(
+                ProtoValues.parse(LeasesProto.Command.parser(), bytes, "no command of leases"));
     }
 
     static LeaseCommand command(LeasesProto.Command in) {
@@ -99,11 +96,7 @@ final class LeaseCodec implements Codec<LeaseCommand, LeaseReply> {
 
     @Override
     public LeaseReply decodeReply(byte[] bytes) {
-        try {
-            return reply(LeasesProto.Reply.parseFrom(bytes));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no reply of leases: " + e.getMessage(), e);
-        }
+        return reply(ProtoValues.parse(LeasesProto.Reply.parser(), bytes, "no reply of leases"));
     }
 
     static LeaseReply reply(LeasesProto.Reply in) {

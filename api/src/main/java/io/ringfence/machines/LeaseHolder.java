@@ -2,6 +2,7 @@ package io.ringfence.machines;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Outcome.Done;
+import io.ringfence.api.internal.LeaseRenewer;
 import io.ringfence.machines.LeaseCommand.Acquire;
 import io.ringfence.machines.LeaseCommand.Release;
 import io.ringfence.machines.LeaseCommand.Renew;
@@ -13,6 +14,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
@@ -34,6 +37,9 @@ import java.util.function.LongSupplier;
  * @param <R> the group's replies
  */
 public final class LeaseHolder<R> {
+    private static final int RENEWALS = 3;
+    private static final int RETRIES = 20;
+
     private final BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit;
     private final Acquire wanted;
     private final LongSupplier nanoClock;
@@ -76,8 +82,20 @@ public final class LeaseHolder<R> {
             BiFunction<LeaseCommand, Duration, CompletionStage<Outcome<R>>> submit,
             Acquire wanted,
             LongSupplier nanoClock) {
-        return new LeaseHolder<>(
-                submit, wanted, nanoClock, LeaseRenewer.threads("lease-" + wanted.name()));
+        return new LeaseHolder<>(submit, wanted, nanoClock, threads("lease-" + wanted.name()));
+    }
+
+    /** Runs each task on its own thread, so that a task that blocks delays no other. */
+    private static LeaseRenewer.Timer threads(String name) {
+        Executor threads =
+                work -> {
+                    Thread thread = new Thread(work, name);
+                    thread.setDaemon(true);
+                    thread.start();
+                };
+        return (delay, work) ->
+                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, threads)
+                        .execute(work);
     }
 
     /** Returns the fencing token, or empty if this process must not act now. Does not block. */
@@ -109,14 +127,18 @@ public final class LeaseHolder<R> {
      * @throws IllegalStateException if the lease has not been acquired
      */
     public void keep(Runnable onLost) {
-        LeaseRenewer started;
+        Duration ttl = Duration.ofMillis(wanted.ttlMillis());
+        var schedule =
+                new LeaseRenewer.Schedule(
+                        ttl.dividedBy(RENEWALS), ttl.dividedBy(RETRIES), nanoClock, timer);
+        LeaseRenewer started =
+                new LeaseRenewer(schedule, this::remaining, this::renewIfHeld, onLost);
         synchronized (this) {
             requireToken();
             renewer.ifPresent(LeaseRenewer::stop);
-            started = new LeaseRenewer(this, Duration.ofMillis(wanted.ttlMillis()), timer, onLost);
             renewer = Optional.of(started);
         }
-        started.start();
+        started.start(ttl.minus(remaining()));
     }
 
     /**
@@ -129,9 +151,12 @@ public final class LeaseHolder<R> {
         return renew(requireToken(), within);
     }
 
-    /** Empty when there is no {@link #token}. */
-    Optional<CompletionStage<Outcome<R>>> renewIfHeld(Duration within) {
-        return token().map(token -> renew(token, within));
+    /** Completes with whether the group granted the renewal. Sends nothing without a token. */
+    private CompletionStage<Boolean> renewIfHeld(Duration within) {
+        Optional<EntryId> token = token();
+        if (token.isEmpty()) return CompletableFuture.completedFuture(false);
+        return renew(token.get(), within)
+                .thenApply(o -> o instanceof Done<R> done && done.result() instanceof Granted);
     }
 
     private CompletionStage<Outcome<R>> renew(EntryId token, Duration within) {

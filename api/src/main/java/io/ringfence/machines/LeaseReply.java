@@ -9,7 +9,7 @@ public sealed interface LeaseReply extends SuiteReply {
      * The lease is held under this token.
      *
      * @param expiresInMillis measured from the command's entry, which is appended after the request
-     *     was sent: see {@link LeaseTerm}
+     *     was sent. {@link LeaseHolder} counts it from the time of sending
      */
     record Granted(EntryId token, long expiresInMillis) implements LeaseReply {}
 

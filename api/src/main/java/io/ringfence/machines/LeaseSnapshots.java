@@ -1,7 +1,7 @@
 package io.ringfence.machines;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.internal.wire.ProtoValues;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,10 +55,6 @@ final class LeaseSnapshots implements SnapshotCodec<TreePMap<String, Lease>> {
     }
 
     private static LeasesProto.Kept kept(byte[] record) {
-        try {
-            return LeasesProto.Kept.parseFrom(record);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no lease: " + e.getMessage(), e);
-        }
+        return ProtoValues.parse(LeasesProto.Kept.parser(), record, "no lease");
     }
 }

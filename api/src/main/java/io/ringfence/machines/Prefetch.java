@@ -31,18 +31,4 @@ final class Prefetch {
         }
         SINK[0] = sum;
     }
-
-    /** Loads the small values of that leaf. */
-    static void values(Object[] leaf) {
-        int sum = 0;
-        for (Object stored : leaf) {
-            if (stored instanceof byte[] bytes) sum += bytes.length;
-        }
-        for (Object stored : leaf) {
-            if (stored instanceof byte[] bytes) {
-                sum += bytes[bytes.length / 2] + bytes[bytes.length - 1];
-            }
-        }
-        SINK[0] = sum;
-    }
 }

@@ -1,9 +1,7 @@
 package io.ringfence.machines;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.ringfence.api.Codec;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.machines.RegistryCommand.Condition;
 import io.ringfence.machines.RegistryCommand.Delete;
 import io.ringfence.machines.RegistryCommand.Get;
@@ -19,7 +17,6 @@ import io.ringfence.machines.RegistryReply.NotFound;
 import io.ringfence.machines.RegistryReply.Stored;
 import io.ringfence.machines.RegistryReply.Value;
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.Payload;
 import java.util.Optional;
 
 /** Commands and replies of the registry as Protocol Buffers: {@code registry.proto}. */
@@ -40,7 +37,9 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
 
     static RegistryProto.Put.Builder put(Put c) {
         RegistryProto.Put.Builder out =
-                RegistryProto.Put.newBuilder().setKey(c.key()).setValue(bytes(c.value()));
+                RegistryProto.Put.newBuilder()
+                        .setKey(c.key())
+                        .setValue(ProtoValues.bytes(c.value()));
         condition(c.condition()).ifPresent(out::setCondition);
         return out;
     }
@@ -64,12 +63,9 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
     public RegistryCommand decodeCommand(byte[] bytes) {
         Put plain = PlainRecords.decodePut(bytes);
         if (plain != null) return plain;
-        RegistryProto.Command in;
-        try {
-            in = RegistryProto.Command.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no command of a registry: " + e.getMessage(), e);
-        }
+        RegistryProto.Command in =
+                ProtoValues.parse(
+                        RegistryProto.Command.parser(), bytes, "no command of a registry");
         return switch (in.getKindCase()) {
             case PUT -> put(in.getPut());
             case DELETE -> delete(in.getDelete());
@@ -88,7 +84,7 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
     static Put put(RegistryProto.Put in) {
         return new Put(
                 in.getKey(),
-                payload(in.getValue()),
+                ProtoValues.payload(in.getValue()),
                 condition(in.hasCondition(), in.getCondition()));
     }
 
@@ -139,11 +135,11 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
     private static RegistryProto.Value.Builder value(Value r) {
         return RegistryProto.Value.newBuilder()
                 .setVersion(r.version().value())
-                .setBytes(bytes(r.bytes()));
+                .setBytes(ProtoValues.bytes(r.bytes()));
     }
 
     private static Value value(RegistryProto.Value in) {
-        return new Value(Index.of(in.getVersion()), payload(in.getBytes()));
+        return new Value(Index.of(in.getVersion()), ProtoValues.payload(in.getBytes()));
     }
 
     private static RegistryProto.Changed.Builder changed(Changed r) {
@@ -172,11 +168,8 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
     public RegistryReply decodeReply(byte[] bytes) {
         Stored plain = PlainRecords.decodeStored(bytes);
         if (plain != null) return plain;
-        try {
-            return reply(RegistryProto.Reply.parseFrom(bytes));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no reply of a registry: " + e.getMessage(), e);
-        }
+        return reply(
+                ProtoValues.parse(RegistryProto.Reply.parser(), bytes, "no reply of a registry"));
     }
 
     static RegistryReply reply(RegistryProto.Reply in) {
@@ -211,14 +204,5 @@ final class RegistryCodec implements Codec<RegistryCommand, RegistryReply> {
                         .map(i -> new Item(i.getKey(), Index.of(i.getVersion()), i.getBytes()))
                         .toList(),
                 in.getMore());
-    }
-
-    /** No copy is needed: a payload is immutable, and the message is discarded after encoding. */
-    static ByteString bytes(Payload payload) {
-        return UnsafeByteOperations.unsafeWrap(payload.buffer());
-    }
-
-    static Payload payload(ByteString bytes) {
-        return Payload.wrap(bytes.toByteArray());
     }
 }

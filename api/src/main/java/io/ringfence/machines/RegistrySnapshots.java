@@ -1,8 +1,8 @@
 package io.ringfence.machines;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.machines.RegistryReply.Value;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
@@ -67,16 +67,9 @@ final class RegistrySnapshots<S extends Map<String, Value>> implements SnapshotC
     static Map.Entry<String, Value> entry(byte[] record) {
         Map.Entry<String, Value> plain = PlainRecords.decodeKept(record);
         if (plain != null) return plain;
-        RegistryProto.Kept kept = kept(record);
+        RegistryProto.Kept kept =
+                ProtoValues.parse(RegistryProto.Kept.parser(), record, "no key of a registry");
         Payload bytes = Payload.wrap(kept.getValue().toByteArray());
         return Map.entry(kept.getKey(), new Value(Index.of(kept.getVersion()), bytes));
-    }
-
-    private static RegistryProto.Kept kept(byte[] record) {
-        try {
-            return RegistryProto.Kept.parseFrom(record);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no key of a registry: " + e.getMessage(), e);
-        }
     }
 }

@@ -37,6 +37,7 @@ public final class Suite {
      * @param ephemeral which keys are attached to which lease
      * @param transacts whether a transaction was ever applied, in which case every replica supports
      *     them
+     * @hidden
      */
     public record State(
             KeyTree keys,

@@ -1,9 +1,9 @@
 package io.ringfence.machines;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.ringfence.api.Codec;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.protocol.Payload;
 import java.io.IOException;
 
@@ -61,12 +61,7 @@ final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
     @Override
     public SuiteCommand decodeCommand(byte[] bytes) {
         if (isRegistryMessage(bytes)) return registry.decodeCommand(bytes);
-        SuiteProto.Command in;
-        try {
-            in = SuiteProto.Command.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no command: " + e.getMessage(), e);
-        }
+        SuiteProto.Command in = ProtoValues.parse(SuiteProto.Command.parser(), bytes, "no command");
         return switch (in.getKindCase()) {
             case LEASES -> LeaseCodec.command(in.getLeases());
             case TIMESTAMPS -> TimestampCodec.command(in.getTimestamps());
@@ -98,12 +93,7 @@ final class SuiteCodec implements Codec<SuiteCommand, SuiteReply> {
     @Override
     public SuiteReply decodeReply(byte[] bytes) {
         if (isRegistryMessage(bytes)) return registry.decodeReply(bytes);
-        SuiteProto.Reply in;
-        try {
-            in = SuiteProto.Reply.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no reply: " + e.getMessage(), e);
-        }
+        SuiteProto.Reply in = ProtoValues.parse(SuiteProto.Reply.parser(), bytes, "no reply");
         return switch (in.getKindCase()) {
             case LEASES -> LeaseCodec.reply(in.getLeases());
             case TIMESTAMPS -> TimestampCodec.reply(in.getTimestamps());

@@ -89,9 +89,9 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
             long stepsMillis = context.timeMillis() - context.steadyMillis();
             return new Applied<>(state, nextExpiry(state, stepsMillis));
         }
-        Optional<Transaction> transaction = TransactionRules.of(state, command);
+        Optional<Transaction> transaction = Transactions.of(state, command);
         if (transaction.isPresent()) {
-            return TransactionRules.apply(state, context, transaction.get());
+            return Transactions.apply(state, context, transaction.get());
         }
         return new Applied<>(state, query(state, command));
     }
@@ -199,8 +199,8 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
             SuiteCommand command,
             Applied<State, SuiteReply> applied) {
         if (applied.reply() instanceof TransactionReply reply) {
-            Transaction c = TransactionRules.of(applied.state(), command).orElseThrow();
-            return TransactionRules.change(applied.state(), c, reply);
+            Transaction c = Transactions.of(applied.state(), command).orElseThrow();
+            return Transactions.change(applied.state(), c, reply);
         }
         if (!(applied.reply() instanceof RegistryReply reply)) return Optional.empty();
         SuiteCommand write = command instanceof PutEphemeral c ? c.put() : command;

@@ -1,7 +1,7 @@
 package io.ringfence.machines;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.machines.RegistryReply.Value;
 import java.util.Iterator;
 import java.util.Map;
@@ -150,10 +150,6 @@ final class SuiteSnapshots implements SnapshotCodec<Suite.State> {
     }
 
     private static SuiteProto.Kept kept(byte[] record) {
-        try {
-            return SuiteProto.Kept.parseFrom(record);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no record: " + e.getMessage(), e);
-        }
+        return ProtoValues.parse(SuiteProto.Kept.parser(), record, "no record");
     }
 }

@@ -1,7 +1,7 @@
 package io.ringfence.machines;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.Codec;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.machines.TimestampCommand.Take;
 import io.ringfence.machines.TimestampReply.Taken;
 
@@ -21,11 +21,9 @@ final class TimestampCodec implements Codec<TimestampCommand, TimestampReply> {
 
     @Override
     public TimestampCommand decodeCommand(byte[] bytes) {
-        try {
-            return command(TimestampsProto.Command.parseFrom(bytes));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no command of the oracle: " + e.getMessage(), e);
-        }
+        return command(
+                ProtoValues.parse(
+                        TimestampsProto.Command.parser(), bytes, "no command of the oracle"));
     }
 
     static TimestampCommand command(TimestampsProto.Command in) {
@@ -47,11 +45,8 @@ final class TimestampCodec implements Codec<TimestampCommand, TimestampReply> {
 
     @Override
     public TimestampReply decodeReply(byte[] bytes) {
-        try {
-            return reply(TimestampsProto.Reply.parseFrom(bytes));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no reply of the oracle: " + e.getMessage(), e);
-        }
+        return reply(
+                ProtoValues.parse(TimestampsProto.Reply.parser(), bytes, "no reply of the oracle"));
     }
 
     static TimestampReply reply(TimestampsProto.Reply in) {
@@ -64,10 +59,7 @@ final class TimestampCodec implements Codec<TimestampCommand, TimestampReply> {
     }
 
     static long next(byte[] record) {
-        try {
-            return TimestampsProto.Kept.parseFrom(record).getNext();
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no timestamp oracle: " + e.getMessage(), e);
-        }
+        return ProtoValues.parse(TimestampsProto.Kept.parser(), record, "no timestamp oracle")
+                .getNext();
     }
 }

@@ -1,6 +1,7 @@
 package io.ringfence.machines;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.machines.RegistryCommand.Delete;
 import io.ringfence.machines.RegistryCommand.Get;
 import io.ringfence.machines.RegistryCommand.Put;
@@ -28,7 +29,7 @@ final class TransactionCodec {
         } else if (check instanceof Check.Absent c) {
             out.setAbsent(c.key());
         } else if (check instanceof Check.Value c) {
-            out.getValueBuilder().setKey(c.key()).setValue(RegistryCodec.bytes(c.value()));
+            out.getValueBuilder().setKey(c.key()).setValue(ProtoValues.bytes(c.value()));
         } else if (check instanceof Check.Held c) {
             out.getHeldBuilder().setLease(c.lease()).setToken(LeaseCodec.token(c.token()));
         } else throw new AssertionError("no bytes for " + check);
@@ -65,8 +66,7 @@ final class TransactionCodec {
             case ABSENT -> new Check.Absent(in.getAbsent());
             case VALUE ->
                     new Check.Value(
-                            in.getValue().getKey(),
-                            RegistryCodec.payload(in.getValue().getValue()));
+                            in.getValue().getKey(), ProtoValues.payload(in.getValue().getValue()));
             case HELD ->
                     new Check.Held(
                             in.getHeld().getLease(), LeaseCodec.token(in.getHeld().getToken()));

@@ -57,7 +57,11 @@ public record Members(
         }
     }
 
-    /** The members of a group that has had no membership change. */
+    /**
+     * The members of a group that has had no membership change.
+     *
+     * @hidden
+     */
     public static Members of(Founding founding) {
         return new Members(founding.voters(), new TreeMap<>(), new TreeMap<>());
     }
@@ -67,7 +71,11 @@ public record Members(
         return !before.isEmpty();
     }
 
-    /** A majority of the voters, and during a membership change also of the old voters. */
+    /**
+     * A majority of the voters, and during a membership change also of the old voters.
+     *
+     * @hidden
+     */
     public Quorum quorum() {
         Quorum majority = Quorum.majorityOf(voters.keySet());
         return areChanging() ? majority.and(Quorum.majorityOf(before.keySet())) : majority;

@@ -20,33 +20,22 @@ class RingfenceClientTest {
                             """)
                     .withFallback(ConfigFactory.load());
 
-    /** Artery would drop it silently. */
+    /** Artery would drop such a command silently. */
     @Test
-    void aCommandThatIsLargerThanAFrameIsRejected() {
+    void anEqualCodecGetsTheSameClientWhichRejectsACommandLargerThanAFrame() {
         ActorTestKit service = ActorTestKit.create(MEMBER);
         try {
+            RingfenceClient client = RingfenceClient.get(service.system());
+            var registry = client.group("registry", Registry.codec());
+            assertThat(client.group("registry", Registry.codec())).isSameAs(registry);
             Outcome<RegistryReply> outcome =
-                    RingfenceClient.get(service.system())
-                            .group("registry", Registry.codec())
-                            .submit(new Put("k", new byte[200 * 1024]), Duration.ofSeconds(5))
+                    registry.submit(new Put("k", new byte[200 * 1024]), Duration.ofSeconds(5))
                             .toCompletableFuture()
                             .join();
             assertThat(outcome)
                     .isInstanceOfSatisfying(
                             Outcome.Rejected.class,
                             o -> assertThat(o.rejection().toString()).contains("bytesMax=196608"));
-        } finally {
-            service.shutdownTestKit();
-        }
-    }
-
-    @Test
-    void anEqualCodecGetsTheSameClient() {
-        ActorTestKit service = ActorTestKit.create(MEMBER);
-        try {
-            RingfenceClient client = RingfenceClient.get(service.system());
-            assertThat(client.group("registry", Registry.codec()))
-                    .isSameAs(client.group("registry", Registry.codec()));
         } finally {
             service.shutdownTestKit();
         }

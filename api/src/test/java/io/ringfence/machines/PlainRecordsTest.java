@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.Codec;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.machines.RegistryCommand.Condition;
 import io.ringfence.machines.RegistryCommand.Put;
 import io.ringfence.machines.RegistryReply.Changed;
@@ -74,7 +75,7 @@ class PlainRecordsTest {
                     RegistryProto.Kept.newBuilder()
                             .setKey(key)
                             .setVersion(value.version().value())
-                            .setValue(RegistryCodec.bytes(value.bytes()))
+                            .setValue(ProtoValues.bytes(value.bytes()))
                             .build()
                             .toByteArray();
             assertThat(Registry.machine().snapshots().encode(TreePMap.singleton(key, value)).next())

@@ -2,6 +2,7 @@ package io.ringfence.app;
 
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.ConnectionContext;
@@ -43,7 +44,7 @@ final class Bootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
-    private static final Set<String> WILDCARD_HOSTS = Set.of("0.0.0.0", "::", "[::]");
+    static final Set<String> WILDCARD_HOSTS = Set.of("0.0.0.0", "::", "[::]");
     private static final String SERVICE = "ringfence";
     private static final String DISCOVERY =
             "akka.management.cluster.bootstrap.contact-point-discovery.";
@@ -140,7 +141,12 @@ final class Bootstrap {
                                                 ? s.withHttpsConnectionContext(tls)
                                                 : s);
         ClusterBootstrap.get(Adapter.toClassic(system)).start();
-        return () -> probeSelf(routes).thenCompose(this::json);
+        CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+        // A node that is leaving its cluster must not lead other nodes there.
+        return () ->
+                shutdown.getShutdownReason().isPresent()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : probeSelf(routes).thenCompose(this::json);
     }
 
     private CompletionStage<HttpResponse> probeSelf(Route routes) {

@@ -2,6 +2,7 @@ package io.ringfence.app;
 
 import io.ringfence.app.command.Execution;
 import java.security.Security;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -23,12 +24,25 @@ public final class Main {
 
     public static void main(String[] args) {
         LogConfiguration.useDefault();
-        if (args.length > 0 && WITHOUT_LOG.contains(args[0])) {
+        // No option has such a type or a Groovy closure, and picocli would look for each class.
+        System.setProperty("picocli.disable.closures", "true");
+        System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
+        String command = args.length == 0 ? "" : args[0];
+        if (WITHOUT_LOG.contains(command)) {
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
             System.setProperty("slf4j.internal.verbosity", "WARN");
+            nameSelectorProvider();
         }
-        shortenDnsCache();
+        // Setting a security property starts the JDK's logging, which a short command can skip.
+        if (!WITHOUT_LOG.contains(command) || List.of(args).contains("--watch")) shortenDnsCache();
         System.exit(Execution.runProcess(args));
+    }
+
+    /** Names Linux's default, because the JDK's search for another one reads the jar's index. */
+    private static void nameSelectorProvider() {
+        String epoll = "sun.nio.ch.EPollSelectorProvider";
+        if (Class.forName(Object.class.getModule(), epoll) == null) return;
+        System.getProperties().putIfAbsent("java.nio.channels.spi.SelectorProvider", epoll);
     }
 
     /** A node may restart at another IP address. A value that an operator set is kept. */

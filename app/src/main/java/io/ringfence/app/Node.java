@@ -1,28 +1,41 @@
 package io.ringfence.app;
 
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
+import io.ringfence.GroupHandle;
+import io.ringfence.KeyExpiry;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.http.HttpListening;
-import io.ringfence.http.HttpServer;
-import io.ringfence.http.LiveGroup;
 import io.ringfence.http.NodeMetrics;
+import io.ringfence.http.OperatorHttp;
+import io.ringfence.http.Peers;
 import io.ringfence.http.tls.ServerTls;
-import io.ringfence.internal.runtime.NodeDatabase;
-import io.ringfence.internal.runtime.NodeRuntime;
-import io.ringfence.internal.runtime.ShutdownSequence;
-import io.ringfence.persistence.DataDirectory;
-import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.internal.context.ServingText;
+import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.internal.runtime.NodeProgram;
+import io.ringfence.machines.SuiteCommand;
+import io.ringfence.machines.SuiteReply;
 import io.ringfence.persistence.StartupException;
-import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.ServingState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node in the foreground: its data directory, its database, HTTP, and {@link NodeRuntime}. */
+/** A node in the foreground: a {@link ReplicaHost} with {@link OperatorHttp}. */
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
@@ -30,7 +43,7 @@ public final class Node {
 
     private final NodeSettings settings;
     private final Config config;
-    private final LiveGroup live = LiveGroup.down("the node is starting");
+    private final KeyExpiry expiry = new KeyExpiry();
     private final NodeMetrics metrics = NodeMetrics.start();
 
     /** Creates a node. {@code config} must include the reference configuration. */
@@ -49,55 +62,102 @@ public final class Node {
      * @throws io.ringfence.http.HttpException when the HTTP server cannot start
      */
     public int run() throws InterruptedException {
-        ShutdownSequence shutdown = ShutdownSequence.withHook(Thread.currentThread());
-        try {
-            return run(shutdown);
-        } catch (InterruptedException e) {
-            if (!shutdown.requested()) throw e;
-            // A database that was being started would keep running.
-            if (settings.database().isEmpty()) {
-                EmbeddedPostgres.stopLeftover(settings.dataDirectory());
-            }
-            return 0;
-        } finally {
-            metrics.close();
-            shutdown.end();
+        Config overrides = settings.overrides(settings.seeds());
+        try (metrics) {
+            boolean clusterTls = ClusterTls.validateAndIsEnabled(RingfenceConfig.load(overrides));
+            SecurityWarnings.warnings(settings, clusterTls).forEach(LOG::warn);
+            HttpListening listening = listening();
+            ReplicaSetup<SuiteCommand, SuiteReply> setup =
+                    ReplicaSetup.of(settings.group(expiry.machine()), settings.dataDirectory())
+                            .withOverrides(overrides)
+                            .withMetrics(metrics.registry());
+            setup = settings.database().map(setup::withDatabase).orElse(setup);
+            return ReplicaHost.serve(setup, host -> new Server(host, listening)) ? 0 : 1;
         }
     }
 
-    private int run(ShutdownSequence shutdown) throws InterruptedException {
-        ReplicaId replica = settings.replica();
-        Config cluster = RingfenceConfig.load(settings.overrides(settings.seeds()));
-        SecurityWarnings.warnings(settings, ClusterTls.validateAndIsEnabled(cluster))
-                .forEach(LOG::warn);
-        HttpListening listening = listening();
-        try (DataDirectory directory =
-                        DataDirectory.open(settings.dataDirectory(), NodeSettings.GROUP, replica);
-                NodeDatabase database =
-                        new NodeDatabase(
-                                directory,
-                                settings.database(),
-                                settings.overrides(settings.seeds()).withFallback(config))) {
-            metrics.disk(directory.path());
-            awaitFree(settings.listening().host(), settings.listening().port(), shutdown);
-            awaitFree(settings.http().host(), settings.http().port(), shutdown);
-            try (HttpServer http = HttpServer.start(config, listening, live, metrics)) {
-                LOG.info(
-                        "{} at {}, {}, data in {}",
-                        replica,
-                        settings.cluster(),
-                        http.urlAt(settings.http().host()),
-                        directory.path());
-                ServedGroup program =
-                        new ServedGroup(settings, live, metrics, http.address().getPort());
-                NodeRuntime runtime =
-                        new NodeRuntime(settings.place(), database, shutdown, program);
-                runtime.startInOrder();
-                boolean cleanExit = runtime.run();
-                live.goesDown("the node is stopping");
-                return cleanExit ? 0 : 1;
-            }
+    /** Adds HTTP, cluster discovery and the expiry of keys to the host. */
+    private final class Server implements NodeProgram {
+        private final ReplicaHost<SuiteCommand, SuiteReply> host;
+        private final HttpListening listening;
+        private Optional<OperatorHttp> http = Optional.empty();
+        private volatile Optional<Bootstrap> bootstrap = Optional.empty();
+        private volatile Peers peers = () -> CompletableFuture.completedFuture(Optional.empty());
+
+        Server(ReplicaHost<SuiteCommand, SuiteReply> host, HttpListening listening) {
+            this.host = host;
+            this.listening = listening;
         }
+
+        @Override
+        public void open(Path directory) throws InterruptedException {
+            metrics.disk(directory);
+            metrics.counts(expiry);
+            awaitFree(settings.listening().host(), settings.listening().port());
+            awaitFree(listening.host(), listening.port());
+            Optional<Peers> latest = Optional.of(() -> peers.seedNodes());
+            http = Optional.of(OperatorHttp.start(host, listening, config, metrics, latest));
+            String url = http.get().urlAt(listening.host());
+            LOG.info(
+                    "{} at {}, {}, data in {}",
+                    settings.replica(),
+                    settings.cluster(),
+                    url,
+                    directory);
+        }
+
+        @Override
+        public Config settings(List<HostPort> seeds) {
+            Config status = StatusSettings.of(settings, http.orElseThrow().port());
+            return RingfenceConfig.load(status.withFallback(settings.overrides(seeds)));
+        }
+
+        @Override
+        public void started(ActorSystem<?> system) {
+            GroupHandle<SuiteCommand, SuiteReply> handle =
+                    Ringfence.get(system).init(settings.group(expiry.machine()));
+            expiry.keep(system, handle);
+            logAwaitedNodes();
+            bootstrap = Bootstrap.of(system, settings);
+            bootstrap.ifPresent(discovery -> peers = discovery.startDiscovery());
+            handle.subscribeServing(
+                    system.systemActorOf(
+                            servingListener(handle), "ringfence-serving", Props.empty()));
+        }
+
+        @Override
+        public List<HostPort> nodes() {
+            return bootstrap.map(Bootstrap::nodes).orElse(settings.seeds());
+        }
+
+        @Override
+        public void close() {
+            http.ifPresent(OperatorHttp::close);
+        }
+    }
+
+    /** Logs that the node waits for others, which the operator may still have to start. */
+    private void logAwaitedNodes() {
+        List<HostPort> addresses =
+                settings.seeds().isEmpty() ? settings.contactPoints() : settings.seeds();
+        if (addresses.size() < 2) return;
+        LOG.info(
+                "waiting for a majority of the group's voters; looking for other nodes at {}",
+                addresses.stream().map(HostPort::toString).collect(Collectors.joining(", ")));
+    }
+
+    /**
+     * Logs each change of the serving state. When a leader starts to serve, this node polls all
+     * replicas, so that its status page can show the last known state of a replica that becomes
+     * unreachable later.
+     */
+    private static Behavior<ServingState> servingListener(GroupHandle<?, ?> handle) {
+        return Behaviors.receiveMessage(
+                serving -> {
+                    LOG.info("{}", ServingText.of(serving));
+                    if (serving instanceof ServingState.Serving) handle.cluster();
+                    return Behaviors.same();
+                });
     }
 
     private HttpListening listening() {
@@ -117,8 +177,7 @@ public final class Node {
      * booting machine may lack the address. Akka would report a bind failure with a long stack
      * trace, and only after the database has started.
      */
-    private static void awaitFree(String host, int port, ShutdownSequence shutdown)
-            throws InterruptedException {
+    private static void awaitFree(String host, int port) throws InterruptedException {
         long limitNanos = System.nanoTime() + BIND_TIMEOUT.toNanos();
         Optional<IOException> failure = tryBind(host, port);
         if (failure.isPresent()) {
@@ -134,7 +193,7 @@ public final class Node {
                 throw new StartupException(
                         "cannot listen at %s:%d: %s".formatted(host, port, e.getMessage()), e);
             }
-            shutdown.pause(BIND_RETRY_INTERVAL);
+            Thread.sleep(BIND_RETRY_INTERVAL.toMillis());
             failure = tryBind(host, port);
         }
     }

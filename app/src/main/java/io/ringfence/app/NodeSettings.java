@@ -156,6 +156,9 @@ public record NodeSettings(
     private static final Config JOINING =
             ConfigFactory.parseString("akka.cluster.seed-node-timeout = 500 ms");
 
+    private static final Config INSPECTED =
+            ConfigFactory.parseMap(Map.of("ringfence.inspector", true));
+
     /**
      * Settings of the actor system that override the reference configuration.
      *
@@ -184,6 +187,7 @@ public record NodeSettings(
                 .withFallback(bind.map(NodeSettings::listening).orElse(ConfigFactory.empty()))
                 .withFallback(Bootstrap.overrides(this))
                 .withFallback(file)
+                .withFallback(INSPECTED)
                 .withFallback(isFirstSeed(orderedSeeds) ? ConfigFactory.empty() : JOINING);
     }
 
@@ -193,11 +197,6 @@ public record NodeSettings(
                         "akka.remote.artery.bind.hostname", bind.host(),
                         "akka.remote.artery.bind.port", bind.port()),
                 "--bind");
-    }
-
-    NodePlace place() {
-        return new NodePlace(
-                Rosters.of(group(), replica, file), replica, cluster.toString(), seeds);
     }
 
     HostPort listening() {

@@ -10,7 +10,6 @@ import java.util.Set;
 
 /** The settings that a node reports to the status pages of other nodes. */
 final class StatusSettings {
-    private static final Set<String> WILDCARD_HOSTS = Set.of("0.0.0.0", "::", "[::]");
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1", "[::1]");
 
     private StatusSettings() {}
@@ -29,7 +28,7 @@ final class StatusSettings {
         HttpAddress http = settings.http();
         String clusterHost = settings.cluster().host();
         if (LOOPBACK.contains(http.host()) && !LOOPBACK.contains(clusterHost)) return "";
-        String host = WILDCARD_HOSTS.contains(http.host()) ? clusterHost : http.host();
+        String host = Bootstrap.WILDCARD_HOSTS.contains(http.host()) ? clusterHost : http.host();
         String scheme = settings.protection().own().isPresent() ? "https" : "http";
         try {
             return new URI(scheme, null, host, httpPort, "/", null, null).toString();

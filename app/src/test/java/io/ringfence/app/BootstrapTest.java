@@ -25,6 +25,7 @@ import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
+import io.ringfence.internal.runtime.NodePlace;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes in this JVM that discover one another through their contact points. */
 @Tag("ci")
+@SuppressWarnings("deprecation") // only LiveGroup serves a group without a ReplicaHost
 class BootstrapTest {
     private static final String HERE = "127.0.0.1";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -63,7 +65,10 @@ class BootstrapTest {
                     akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
                     akka.cluster.failure-detector.acceptable-heartbeat-pause = 20 s
                     akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
-                    akka.management.cluster.bootstrap.contact-point-discovery.stable-margin = 1 s
+                    akka.management.cluster.bootstrap {
+                      contact-point-discovery { stable-margin = 1 s, interval = 250 ms }
+                      contact-point.probe-interval = 250 ms
+                    }
                     """);
 
     private final List<HostPort> ports = freePorts(2 * VOTERS.size());
@@ -197,6 +202,7 @@ class BootstrapTest {
         awaitKnown("r3", clusterOf("r3"));
         start("r2");
         awaitOneCluster();
+        assertANodeWithItsOwnClusterLeavesItForTheMajority();
         start("r1");
         awaitOneCluster();
         running.remove("r2").close();
@@ -205,11 +211,7 @@ class BootstrapTest {
         awaitKnown("r1", clusterOf("r1"), clusterOf("r2"), clusterOf("r3"));
     }
 
-    @Test
-    void aNodeThatFormedItsOwnClusterLeavesItForTheMajority() {
-        start("r2");
-        start("r3");
-        awaitOneCluster();
+    private void assertANodeWithItsOwnClusterLeavesItForTheMajority() {
         Running alone = open("r1");
         Cluster cluster = Cluster.get(alone.system());
         cluster.manager().tell(Join.create(cluster.selfMember().address()));
@@ -219,13 +221,17 @@ class BootstrapTest {
         assertThat(alone.members()).hasSize(1);
         probe.awaitAssert(TIMEOUT, () -> assertThat(isToBeLeft(alone)).isTrue());
         assertThat(isToBeLeft(running.get("r2"))).isFalse();
+        running.remove("r1").close();
     }
 
     /** Whether the node would leave its cluster if nothing changed until its timeout. */
     private static boolean isToBeLeft(Running node) {
+        NodeSettings own = node.settings();
+        NodePlace place =
+                new NodePlace(
+                        own.group().roster(), own.replica(), own.cluster().toString(), List.of());
         IsolationMonitor isolationMonitor =
-                new IsolationMonitor(
-                        node.settings().place(), node.system(), node.bootstrap()::nodes);
+                new IsolationMonitor(place, node.system(), node.bootstrap()::nodes);
         long now = System.nanoTime();
         assertThat(isolationMonitor.reasonToLeave(now)).isEmpty();
         return isolationMonitor.reasonToLeave(now + Duration.ofSeconds(15).toNanos()).isPresent();

@@ -2,6 +2,7 @@ package io.ringfence.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.http.HttpGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -44,7 +45,7 @@ class DocumentedClientTest {
 
     @Test
     void theFirstProgramRunsAndTheRestCompiles() throws Exception {
-        try (GroupNode node = new GroupNode()) {
+        try (HttpGroup node = HttpGroup.serving()) {
             List<String> pieces = pieces();
             assertThat(pieces).hasSizeGreaterThan(1);
             assertThat(pieces.get(0)).contains(ADDRESS);

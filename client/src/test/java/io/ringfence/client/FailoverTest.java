@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.ringfence.TestPorts;
 import io.ringfence.client.Outcome.Rejected;
+import io.ringfence.http.HttpGroup;
+import io.ringfence.http.HttpListening;
 import io.ringfence.internal.client.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,27 +18,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that go down, and a group that is temporarily unavailable. */
 class FailoverTest {
     private static final Duration WITHIN = Duration.ofSeconds(30);
 
-    private GroupNode node;
-
-    @BeforeEach
-    void start() {
-        node = new GroupNode();
-    }
-
-    @AfterEach
-    void end() {
-        node.close();
-    }
+    @AutoClose private static final HttpGroup NODE = HttpGroup.serving();
 
     private RegistryClient connect(String... nodes) {
         return RegistryClient.connect(ClientSettings.of(nodes).withTimeout(WITHIN));
@@ -46,8 +38,13 @@ class FailoverTest {
     }
 
     @Test
+    @SuppressWarnings("try") // the test closes the first server early
     void theClientFailsOverToADiscoveredNode() {
-        try (RegistryClient client = connect(node.url())) {
+        int port = TestPorts.free();
+        String page = "ringfence.status.page = \"http://127.0.0.1:%d\"".formatted(port);
+        try (HttpGroup second = HttpGroup.serving(HttpListening.at("127.0.0.1", port), page);
+                var first = second.listen(HttpListening.at("127.0.0.1", 0));
+                RegistryClient client = connect(first.urlAt("127.0.0.1"))) {
             Watch watch = client.watch("w/").orElseThrow();
             client.put("w/1", "before").orElseThrow();
             client.put("other", "x").orElseThrow();
@@ -55,9 +52,10 @@ class FailoverTest {
             Deadline deadline = Deadline.in(WITHIN);
             while (client.nodes().size() < 2 && !deadline.isOver()) client.get("other");
             assertThat(client.nodes())
-                    .containsExactly(URI.create(node.url()), URI.create(node.secondUrl()));
+                    .containsExactly(
+                            URI.create(first.urlAt("127.0.0.1")), URI.create(second.url()));
 
-            node.closeFirst();
+            first.close();
             client.put("w/2", "after").orElseThrow();
             client.delete("w/1").orElseThrow();
             seen.addAll(next(watch));
@@ -71,7 +69,7 @@ class FailoverTest {
 
     @Test
     void theClientTriesTheNextAddressIfAConnectionIsRefused() throws IOException {
-        try (RegistryClient client = connect("http://127.0.0.1:" + free(), node.url())) {
+        try (RegistryClient client = connect("http://127.0.0.1:" + TestPorts.free(), NODE.url())) {
             client.put("k", "v").orElseThrow();
             assertThat(client.get("k").orElseThrow().orElseThrow().text()).isEqualTo("v");
         }
@@ -82,7 +80,7 @@ class FailoverTest {
     void aWriteSkipsANodeThatAcceptsConnectionsButNeverResponds() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String first = "http://127.0.0.1:" + silent.getLocalPort();
-            try (RegistryClient client = connect(first, node.url())) {
+            try (RegistryClient client = connect(first, NODE.url())) {
                 client.put("k", "v").orElseThrow();
                 assertThat(client.get("k").orElseThrow().orElseThrow().text()).isEqualTo("v");
             }
@@ -95,7 +93,7 @@ class FailoverTest {
 
     @Test
     void aRequestIsRejectedInTimeIfNoNodeIsReachable() throws IOException {
-        String nobody = "http://127.0.0.1:" + free();
+        String nobody = "http://127.0.0.1:" + TestPorts.free();
         try (RegistryClient client = RegistryClient.connect(nobody)) {
             Registry hasty = client.withTimeout(Duration.ofMillis(300));
             Outcome<EntryId> outcome = hasty.put("k", "v");
@@ -107,15 +105,16 @@ class FailoverTest {
     }
 
     @Test
-    void aWriteWaitsUntilTheGroupServesAgain() throws Exception {
-        try (RegistryClient client = connect(node.url())) {
+    void aWriteWaitsUntilTheGroupServesAgain() throws Throwable {
+        try (RegistryClient client = connect(NODE.url())) {
             client.put("k", "1").orElseThrow();
-            node.stopServing();
-            assertThat(client.withTimeout(Duration.ofMillis(200)).put("k", "no"))
-                    .isInstanceOf(Rejected.class);
-            CompletableFuture<Outcome<EntryId>> waiting =
-                    CompletableFuture.supplyAsync(() -> client.put("k", "2"));
-            node.serve();
+            FutureTask<Outcome<EntryId>> waiting = new FutureTask<>(() -> client.put("k", "2"));
+            NODE.whileDown(
+                    () -> {
+                        assertThat(client.withTimeout(Duration.ofMillis(200)).put("k", "no"))
+                                .isInstanceOf(Rejected.class);
+                        new Thread(waiting).start();
+                    });
             waiting.get(WITHIN.toSeconds(), TimeUnit.SECONDS).orElseThrow();
             assertThat(client.get("k").orElseThrow().orElseThrow().text()).isEqualTo("2");
         }
@@ -129,8 +128,8 @@ class FailoverTest {
         other.createContext("/", FailoverTest::welcome);
         other.start();
         String address = "http://127.0.0.1:" + other.getAddress().getPort();
-        try (RegistryClient client = connect(address, node.url())) {
-            assertThat(client.get("k").orElseThrow()).isEmpty();
+        try (RegistryClient client = connect(address, NODE.url())) {
+            assertThat(client.get("absent").orElseThrow()).isEmpty();
         } finally {
             other.stop(0);
         }
@@ -141,12 +140,6 @@ class FailoverTest {
             byte[] page = "<html>Welcome</html>".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, page.length);
             exchange.getResponseBody().write(page);
-        }
-    }
-
-    private static int free() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.ringfence.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.http.HttpGroup;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -15,14 +16,14 @@ class HeldLeaseTest {
     private static final Duration LASTING = Duration.ofSeconds(6);
     private static final Duration WITHIN = Duration.ofSeconds(30);
 
-    private static GroupNode node;
+    private static HttpGroup node;
     private static RegistryClient client;
 
     private final CountDownLatch lost = new CountDownLatch(1);
 
     @BeforeAll
     static void connect() {
-        node = new GroupNode();
+        node = HttpGroup.serving();
         client = RegistryClient.connect(ClientSettings.of(node.url()).withTimeout(WITHIN));
     }
 
@@ -75,16 +76,14 @@ class HeldLeaseTest {
     }
 
     @Test
-    void aLeaseThatCannotBeRenewedIsReportedAsLost() throws InterruptedException {
+    void aLeaseThatCannotBeRenewedIsReportedAsLost() throws Throwable {
         HeldLease lease =
                 client.hold("cut-off", "a", Duration.ofSeconds(3), lost::countDown).orElseThrow();
-        node.stopServing();
-        try {
-            assertThat(lost.await(WITHIN.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(lease.token()).isEmpty();
-        } finally {
-            node.serve();
-        }
+        node.whileDown(
+                () -> {
+                    assertThat(lost.await(WITHIN.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                    assertThat(lease.token()).isEmpty();
+                });
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ringfence.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.http.HttpGroup;
 import io.ringfence.internal.client.Deadline;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -14,15 +15,16 @@ import org.junit.jupiter.api.Test;
 
 /** An interrupted thread stops waiting for requests, but still releases its resources. */
 class InterruptedThreadTest {
+    private static final int SESSIONS_MAX = 3;
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final Duration WITHIN = Duration.ofSeconds(20);
 
-    private static GroupNode node;
+    private static HttpGroup node;
     private static RegistryClient client;
 
     @BeforeAll
     static void connect() {
-        node = new GroupNode();
+        node = HttpGroup.serving("ringfence.sessions.open = " + SESSIONS_MAX);
         client = connected();
     }
 
@@ -77,21 +79,19 @@ class InterruptedThreadTest {
     }
 
     @Test
-    void aPendingReleaseSurvivesAnInterrupt() throws Exception {
+    void aPendingReleaseSurvivesAnInterrupt() throws Throwable {
         Lease lease = client.acquire("waiting", "a", LONG).orElseThrow();
         FutureTask<Outcome<Boolean>> release = new FutureTask<>(() -> client.release(lease));
         Thread thread = new Thread(release);
-        node.stopServing();
-        try {
-            thread.start();
-            Deadline deadline = Deadline.in(WITHIN);
-            while (thread.getState() == Thread.State.RUNNABLE && !deadline.isOver()) {
-                Thread.onSpinWait();
-            }
-            thread.interrupt();
-        } finally {
-            node.serve();
-        }
+        node.whileDown(
+                () -> {
+                    thread.start();
+                    Deadline deadline = Deadline.in(WITHIN);
+                    while (thread.getState() == Thread.State.RUNNABLE && !deadline.isOver()) {
+                        Thread.onSpinWait();
+                    }
+                    thread.interrupt();
+                });
         assertThat(release.get(WITHIN.toSeconds(), TimeUnit.SECONDS))
                 .isEqualTo(new Outcome.Done<>(true));
         assertFree("waiting");
@@ -109,7 +109,7 @@ class InterruptedThreadTest {
     /** Opens more sessions in total than the group allows at a time. */
     @Test
     void anInterruptedThreadClosesAClientWithItsResources() {
-        for (int i = 0; i <= GroupNode.SESSIONS_MAX; i++) {
+        for (int i = 0; i <= SESSIONS_MAX; i++) {
             RegistryClient another = connected();
             another.hold("open", "a", LONG, () -> {}).orElseThrow();
             another.session().put("open", "1").orElseThrow();

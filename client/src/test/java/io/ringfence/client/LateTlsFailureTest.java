@@ -2,7 +2,7 @@ package io.ringfence.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.http.tls.PemFiles;
+import io.ringfence.http.tls.Authority;
 import io.ringfence.http.tls.Tls;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -31,8 +31,8 @@ class LateTlsFailureTest {
 
     @Test
     void aWriteIsSentOnceAndItsOutcomeIsUnknown(@TempDir Path directory) throws Exception {
-        PemFiles own = SelfSigned.in(directory);
-        SSLContext tls = Tls.context(Optional.of(own), Optional.empty());
+        Authority authority = Authority.in(directory, "ours");
+        SSLContext tls = Tls.context(Optional.of(authority.issue("node")), Optional.empty());
         try (ServerSocket server =
                 tls.getServerSocketFactory()
                         .createServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
@@ -41,7 +41,7 @@ class LateTlsFailureTest {
             serving.start();
             ClientSettings settings =
                     ClientSettings.of("https://127.0.0.1:" + server.getLocalPort())
-                            .withAuthority(own.certificate())
+                            .withAuthority(authority.certificate())
                             .withTimeout(Duration.ofSeconds(60))
                             .withoutDiscovery();
             try (RegistryClient client = RegistryClient.connect(settings)) {

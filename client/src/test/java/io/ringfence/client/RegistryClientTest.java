@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.client.Outcome.Rejected;
+import io.ringfence.http.HttpGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -17,12 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RegistryClientTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private static GroupNode node;
+    private static HttpGroup node;
     private static RegistryClient client;
 
     @BeforeAll
     static void connect() {
-        node = new GroupNode();
+        node = HttpGroup.serving();
         client =
                 RegistryClient.connect(
                         ClientSettings.of(node.url()).withTimeout(Duration.ofSeconds(20)));

@@ -3,6 +3,7 @@ package io.ringfence.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ringfence.http.HttpGroup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,13 +16,15 @@ import org.junit.jupiter.api.Test;
 
 /** Writes whose responses are lost, with and without a session. */
 class SessionTest {
-    private static GroupNode node;
+    private static final int SESSIONS_MAX = 3;
+
+    private static HttpGroup node;
     private static LosingProxy proxy;
     private static RegistryClient client;
 
     @BeforeAll
     static void connect() throws IOException {
-        node = new GroupNode();
+        node = HttpGroup.serving("ringfence.sessions.open = " + SESSIONS_MAX);
         proxy = new LosingProxy(node.url());
         client =
                 RegistryClient.connect(
@@ -110,7 +113,7 @@ class SessionTest {
         List<Session> sessions = new ArrayList<>();
         try {
             do {
-                assertThat(sessions).hasSizeLessThanOrEqualTo(GroupNode.SESSIONS_MAX);
+                assertThat(sessions).hasSizeLessThanOrEqualTo(SESSIONS_MAX);
                 sessions.add(client.session());
             } while (!isOneTooMany(sessions.get(sessions.size() - 1)));
         } finally {

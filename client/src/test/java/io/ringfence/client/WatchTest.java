@@ -2,6 +2,7 @@ package io.ringfence.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.http.HttpGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,12 +15,12 @@ import org.junit.jupiter.api.Test;
 class WatchTest {
     private static final Duration WITHIN = Duration.ofSeconds(20);
 
-    private static GroupNode node;
+    private static HttpGroup node;
     private static RegistryClient client;
 
     @BeforeAll
     static void connect() {
-        node = new GroupNode();
+        node = HttpGroup.serving("ringfence.registry.value-bytes-max = 4000");
         client = RegistryClient.connect(ClientSettings.of(node.url()).withTimeout(WITHIN));
     }
 

@@ -9,10 +9,10 @@ import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.BrowserGuard;
 import io.ringfence.http.internal.server.ConnectionSettings;
 import io.ringfence.http.internal.server.Connections;
+import io.ringfence.http.internal.server.CurrentGroup;
 import io.ringfence.http.internal.server.CurrentTokens;
 import io.ringfence.http.internal.server.Dispatcher;
 import io.ringfence.http.internal.server.Draining;
-import io.ringfence.http.internal.server.EmbeddedGroup;
 import io.ringfence.http.internal.server.Exchanges;
 import io.ringfence.http.internal.server.GroupPaths;
 import io.ringfence.http.internal.server.Guard;
@@ -55,9 +55,6 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
-    /** The name of the standalone node's group. */
-    private static final String REGISTRY = "registry";
-
     private static final Duration START = Duration.ofSeconds(20);
     private static final Duration DRAIN = Duration.ofSeconds(2);
     private static final Duration STOP = Duration.ofSeconds(10);
@@ -85,19 +82,25 @@ public final class HttpServer implements AutoCloseable {
      * Starts the server of a standalone node, and blocks until its port is bound.
      *
      * @throws HttpException if the port cannot be bound
+     * @deprecated use {@link OperatorHttp}
      */
+    @Deprecated
     public static HttpServer start(
             Config config, HttpListening listening, LiveGroup group, NodeMetrics metrics) {
         Routes routes =
                 GroupRoutes.forOperators(
-                        HttpSettings.of(config), REGISTRY, group, List.of(), metrics);
+                        HttpSettings.of(config), "registry", group, List.of(), metrics);
         GroupRoutes.addSuite(config, group, routes);
+        addDiscovery(group, routes);
+        return listen(config, listening, routes, new Draining(group), metrics);
+    }
+
+    private static void addDiscovery(Peers peers, Routes routes) {
         routes.on(
                 "GET",
                 Peers.PATH,
                 Access.OPEN,
-                request -> group.seedNodes().thenApply(HttpServer::seedNodes));
-        return listen(config, listening, routes, new Draining(group), metrics);
+                request -> peers.seedNodes().thenApply(HttpServer::seedNodes));
     }
 
     private static Response seedNodes(Optional<byte[]> json) {
@@ -123,10 +126,11 @@ public final class HttpServer implements AutoCloseable {
             HttpListening listening,
             List<HostedGroup<?, ?>> groups,
             NodeMetrics metrics) {
-        return ofGroups(config, listening, groups, metrics, new HashMap<>());
+        return ofGroups(config, listening, groups, metrics, Optional.empty(), new HashMap<>());
     }
 
     /**
+     * @param peers present for the standalone server
      * @param routesOf receives the routes of each group
      */
     static HttpServer ofGroups(
@@ -134,12 +138,13 @@ public final class HttpServer implements AutoCloseable {
             HttpListening listening,
             List<HostedGroup<?, ?>> groups,
             NodeMetrics metrics,
+            Optional<Peers> peers,
             Map<HostedGroup<?, ?>, Routes> routesOf) {
         List<String> names = groups.stream().map(HostedGroup::name).sorted().toList();
         List<OperatedGroup<?, ?>> operated = new ArrayList<>();
         Map<String, Routes> all = new TreeMap<>();
         for (HostedGroup<?, ?> group : groups) {
-            OperatedGroup<?, ?> each = new EmbeddedGroup<>(group);
+            OperatedGroup<?, ?> each = CurrentGroup.of(group, peers.isPresent());
             operated.add(each);
             Routes routes =
                     GroupRoutes.forOperators(
@@ -147,6 +152,7 @@ public final class HttpServer implements AutoCloseable {
             if (Suite.isMachine(group.machine())) {
                 GroupRoutes.addSuite(config, asSuite(each), routes);
             }
+            peers.ifPresent(present -> addDiscovery(present, routes));
             all.put(group.name(), routes);
             routesOf.put(group, routes);
         }

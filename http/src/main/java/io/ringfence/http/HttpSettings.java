@@ -12,7 +12,6 @@ import java.time.Duration;
  * @param keepAlive how long a watch may be idle before it sends a keep-alive
  * @param valueBytesMax the maximum size of a registry value
  */
-@SuppressWarnings("InvalidBlockTag") // the linter does not know the standard tag "hidden"
 public record HttpSettings(
         Duration timeout,
         Duration timeoutMax,

@@ -29,7 +29,6 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** The metrics of a process, for Prometheus: its actor systems, HTTP and the JVM. Thread-safe. */
-@SuppressWarnings("InvalidBlockTag") // the linter does not know the standard tag "hidden"
 public final class NodeMetrics implements AutoCloseable {
     private static final Duration[] LATENCIES = {
         Duration.ofMillis(1),

@@ -11,7 +11,6 @@ import java.util.Optional;
  *
  * @hidden
  */
-@SuppressWarnings("InvalidBlockTag") // the linter does not know the standard tag "hidden"
 public interface OperatedGroup<C, R> {
     /**
      * @throws Refusal 503 while the node has no actor system

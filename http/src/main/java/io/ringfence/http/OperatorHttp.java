@@ -1,6 +1,8 @@
 package io.ringfence.http;
 
 import com.typesafe.config.Config;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.HostedGroup;
@@ -9,6 +11,8 @@ import io.ringfence.http.internal.routes.MachineWatches;
 import io.ringfence.http.internal.server.Routes;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An HTTP server for the operators of an application's groups. It offers the status page, health
@@ -50,15 +54,38 @@ public final class OperatorHttp implements AutoCloseable {
     /** Starts the server with TLS, a token, or both. */
     public static OperatorHttp start(ReplicaHost<?, ?> host, HttpListening listening) {
         PrometheusMeterRegistry registry =
-                host.metrics()
+                host.metrics().stream()
+                        .flatMap(OperatorHttp::parts)
                         .filter(PrometheusMeterRegistry.class::isInstance)
                         .map(PrometheusMeterRegistry.class::cast)
+                        .findFirst()
                         .orElseGet(() -> new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
         Config config = host.system().settings().config();
+        return start(host, listening, config, NodeMetrics.of(registry), Optional.empty());
+    }
+
+    private static Stream<MeterRegistry> parts(MeterRegistry registry) {
+        return registry instanceof CompositeMeterRegistry all
+                ? all.getRegistries().stream()
+                : Stream.of(registry);
+    }
+
+    /**
+     * Starts the server, also before the host has an actor system.
+     *
+     * @param peers present for the standalone server, which also rejects requests for the leader
+     *     while its node is joining the cluster
+     * @hidden
+     */
+    public static OperatorHttp start(
+            ReplicaHost<?, ?> host,
+            HttpListening listening,
+            Config config,
+            NodeMetrics metrics,
+            Optional<Peers> peers) {
         Map<HostedGroup<?, ?>, Routes> routes = new HashMap<>();
         HttpServer server =
-                HttpServer.ofGroups(
-                        config, listening, host.groups(), NodeMetrics.of(registry), routes);
+                HttpServer.ofGroups(config, listening, host.groups(), metrics, peers, routes);
         return new OperatorHttp(server, new MachineWatches(config, routes));
     }
 
@@ -87,6 +114,11 @@ public final class OperatorHttp implements AutoCloseable {
 
     public int port() {
         return server.address().getPort();
+    }
+
+    /** The URL for a client that reaches this server by the given host name. */
+    public String urlAt(String host) {
+        return server.urlAt(host);
     }
 
     /** Stops the server, after waiting a few seconds at most for the requests in flight. */

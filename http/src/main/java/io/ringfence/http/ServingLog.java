@@ -11,7 +11,6 @@ import java.util.List;
  *
  * @hidden
  */
-@SuppressWarnings("InvalidBlockTag") // the linter does not know the standard tag "hidden"
 public final class ServingLog {
     private static final int KEPT_MAX = 50;
 

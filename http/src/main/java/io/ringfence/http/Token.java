@@ -17,7 +17,6 @@ import java.util.OptionalInt;
  * The bearer tokens that a node accepts (RFC 6750), each with its name and rights. A server reads
  * their file again when it changes. No message contains a token. Immutable.
  */
-@SuppressWarnings("InvalidBlockTag") // the linter does not know the standard tag "hidden"
 public final class Token {
     private final List<TokenLine> lines;
     private final Optional<Path> file;

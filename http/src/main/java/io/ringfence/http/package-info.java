@@ -1,2 +1,5 @@
-/** The HTTP server for applications that host their own groups. */
+/**
+ * The status page and the HTTP routes for an application's own groups; start with {@link
+ * io.ringfence.http.OperatorHttp}.
+ */
 package io.ringfence.http;

@@ -175,11 +175,26 @@ public final class Chromium implements AutoCloseable {
 
     /** A screenshot of the entire page. */
     public byte[] screenshot() {
-        JsonNode shot =
-                ask(
-                        "Page.captureScreenshot",
-                        Map.of("format", "png", "captureBeyondViewport", true));
-        return Base64.getDecoder().decode(shot.path("data").asText());
+        return screenshot(Map.of("captureBeyondViewport", true));
+    }
+
+    /** A screenshot of one element. */
+    public byte[] screenshot(String selector) throws IOException {
+        String box =
+                "(b => JSON.stringify({x: b.x + scrollX, y: b.y + scrollY, width: b.width, height:"
+                        + " b.height, scale:"
+                        + " 1}))(document.querySelector('%s').getBoundingClientRect())";
+        return screenshot(
+                Map.of(
+                        "captureBeyondViewport",
+                        true,
+                        "clip",
+                        JSON.readTree(eval(box.formatted(selector)))));
+    }
+
+    private byte[] screenshot(Map<String, ?> parameters) {
+        return Base64.getDecoder()
+                .decode(ask("Page.captureScreenshot", parameters).path("data").asText());
     }
 
     private JsonNode ask(String method, Map<String, ?> parameters) {

@@ -1,8 +1,8 @@
 package io.ringfence.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.machines.RegistryCommand.ListKeys;
 import io.ringfence.protocol.Index;
@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,10 +44,7 @@ class ClientMemoryHttpTest {
                 ringfence.registry.value-bytes-max = 128 KiB
                 ringfence.watches.kept-size = 64 MiB
                 """;
-        group =
-                new HttpGroup(
-                        HttpListening.at("127.0.0.1", 0), ConfigFactory.parseString(settings));
-        group.goesUp();
+        group = HttpGroup.serving(settings);
         for (int i = 0; i < VALUES; i++) {
             assertThat(group.put("/v1/registry/k", VALUE).status()).isEqualTo(200);
         }
@@ -65,14 +63,13 @@ class ClientMemoryHttpTest {
     }
 
     @Test
-    void watchersThatDoNotReadAreDisconnectedAndOthersAreServed() throws IOException {
-        connect(CLIENTS, WATCH);
-        // While most of them are connected, their changes could evict one that is being read.
+    void watchersThatDoNotReadAreDisconnectedAndOthersAreServed() {
+        for (int i = 0; i < CLIENTS; i++) watchUntil("\r\n", "HTTP/1.1 200");
         double stalled = CLIENTS - (double) LIMIT / VALUE.length();
         group.eventually(
                 () -> assertThat(evicted() - evictedBefore).isGreaterThanOrEqualTo(stalled));
         assertThat(held()).isLessThanOrEqualTo(LIMIT);
-        assertThat(connect(1, WATCH).readUntil(LAST)).contains(LAST);
+        watchUntil(LAST, LAST);
     }
 
     @Test
@@ -112,6 +109,16 @@ class ClientMemoryHttpTest {
             var told = assertThat(watcher).succeedsWithin(TIMEOUT).actual();
             assertThat(told.orElseThrow().changes()).hasSize(1);
         }
+    }
+
+    /**
+     * Connects again like a real client. A busy node responds to a new watch with 503, and watchers
+     * whose sockets are not full yet can evict one that is being read.
+     */
+    private void watchUntil(String end, String expected) {
+        ThrowingCallable watch =
+                () -> assertThat(connect(1, WATCH).readUntil(end)).contains(expected);
+        group.eventually(() -> assertThatCode(watch).doesNotThrowAnyException());
     }
 
     private void awaitEvictions() {

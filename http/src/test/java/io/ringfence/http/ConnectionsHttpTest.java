@@ -3,14 +3,12 @@ package io.ringfence.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -67,12 +65,7 @@ class ConnectionsHttpTest {
     }
 
     private static HttpGroup serving() {
-        String max = "ringfence.http.max-connections";
-        HttpGroup group =
-                new HttpGroup(
-                        HttpListening.at("127.0.0.1", 0),
-                        ConfigFactory.parseMap(Map.of(max, CONNECTIONS)));
-        group.goesUp();
+        HttpGroup group = HttpGroup.serving("ringfence.http.max-connections = " + CONNECTIONS);
         assertThat(group.put("/v1/registry/ready?timeout=30s", "x").status()).isEqualTo(200);
         return group;
     }

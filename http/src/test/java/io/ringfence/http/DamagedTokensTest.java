@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.ringfence.CapturedLog;
 import io.ringfence.http.internal.server.CurrentTokens;
 import io.ringfence.http.internal.token.Account;
 import io.ringfence.http.internal.token.Right;
@@ -31,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Token files that are cut at each byte and wrapped at each blank. */
 class DamagedTokensTest {
@@ -270,22 +267,15 @@ class DamagedTokensTest {
 
     @Test
     void aRunningNodeRefusesACutThatAStartOnlyWarnsOf() throws IOException {
-        Logger logger = (Logger) LoggerFactory.getLogger(CurrentTokens.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        logger.setLevel(Level.WARN);
-        try {
+        CapturedLog log = new CapturedLog(CurrentTokens.class.getName(), Level.WARN);
+        try (log) {
             String cut = "root\nold name=a read-keys=a/\nnew name=a read-keys=a/";
             CurrentTokens running = new CurrentTokens(read(cut + "b/\n"));
             Token atAStart = read(cut);
             assertThat(List.of(running.reload(), running.reload())).containsOnly(false);
             assertThat(new CurrentTokens(atAStart).get()).isSameAs(atAStart);
-        } finally {
-            logger.detachAppender(log);
-            logger.setLevel(null);
         }
-        assertThat(log.list.stream().map(ILoggingEvent::getFormattedMessage))
+        assertThat(log.lines())
                 .filteredOn(line -> line.contains(directory.toString()))
                 .satisfiesExactly(
                         line -> assertThat(line).contains("still using the earlier", "line 3: "),

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A node that has left its cluster, and whose HTTP server shuts down. */
+@SuppressWarnings("deprecation") // only LiveGroup serves a group without a ReplicaHost
 class DrainingHttpTest {
     /** Shorter than the server's maximum wait for a quiet period. */
     private static final Duration ASKING = Duration.ofSeconds(1);

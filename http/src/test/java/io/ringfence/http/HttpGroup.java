@@ -2,28 +2,22 @@ package io.ringfence.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.CoordinatedShutdown;
-import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ringfence.Disk;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.KeyExpiry;
 import io.ringfence.Ringfence;
-import io.ringfence.RingfenceConfig;
+import io.ringfence.TestMember;
 import io.ringfence.api.StateMachine;
 import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
-import io.ringfence.persistence.MemoryChunks;
 import io.ringfence.protocol.ServingState;
 import java.io.IOException;
 import java.net.URI;
@@ -34,37 +28,31 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.function.Executable;
 
 /** A single-replica group with an in-memory journal, behind an HTTP server. */
+@SuppressWarnings("deprecation") // only LiveGroup serves a group without a ReplicaHost
 public final class HttpGroup implements AutoCloseable {
     static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Config SETTINGS =
             ConfigFactory.parseString(
                     """
-                    ringfence.profile = fast
-                    ringfence.replica = r1
-                    ringfence.snapshot-store = ${akka.persistence.no-snapshot-store}
-                    ringfence.journals.registry.r1 = ${akka.persistence.journal.inmem}
                     ringfence.registry.value-bytes-max = 1000
                     ringfence.watches.kept-size = 50 KiB
                     ringfence.http.keep-alive = 100 ms
                     # A busy machine causes neither a timeout nor an election.
                     ringfence.http.timeout = 30 s
                     ringfence.leader.check-quorum = 30 s
-                    akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }
                     ringfence.http.watches = 20
-                    akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                    akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
                     """);
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Config config;
-    private final ActorSystem<Void> system;
+    private final TestMember node;
+    private final Ringfence ringfence;
     private final HttpServer server;
     private final NodeMetrics metrics = NodeMetrics.start();
     public final LiveGroup live = LiveGroup.down("the node is starting");
@@ -81,38 +69,51 @@ public final class HttpGroup implements AutoCloseable {
      * @param other overrides the default test settings
      */
     public HttpGroup(HttpListening listening, Config other) {
-        config = RingfenceConfig.load(other.withFallback(disk()).withFallback(SETTINGS));
-        system = ActorSystem.create(Behaviors.empty(), "http-test", config);
-        server = HttpServer.start(config, listening, live, metrics);
+        config = TestMember.config("registry", "r1", Disk.empty(), other.withFallback(SETTINGS));
+        node = new TestMember(config);
+        server = listen(listening);
         metrics.disk(Path.of("."));
-        Ringfence.get(system).metrics(metrics.registry());
-        Cluster cluster = Cluster.get(system);
-        cluster.manager().tell(Join.create(cluster.selfMember().address()));
+        ringfence = Ringfence.get(node.system()).metrics(metrics.registry());
+        node.join(node);
     }
 
-    /** An in-memory chunk store that no other group shares. */
-    private static Config disk() {
-        return ConfigFactory.parseMap(
-                Map.of(
-                        "ringfence.chunk-store.provider",
-                        MemoryChunks.class.getName(),
-                        "ringfence.chunk-store.disk",
-                        "http-" + System.nanoTime()));
+    /** Starts a server in front of the group. The caller closes each one but the first. */
+    public HttpServer listen(HttpListening listening) {
+        return HttpServer.start(config, listening, live, metrics);
     }
 
     /** Starts a group and waits until it serves. */
     public static HttpGroup serving() {
-        HttpGroup group = new HttpGroup();
+        return serving("");
+    }
+
+    public static HttpGroup serving(String settings) {
+        return serving(HttpListening.at("127.0.0.1", 0), settings);
+    }
+
+    public static HttpGroup serving(HttpListening listening, String settings) {
+        HttpGroup group = new HttpGroup(listening, ConfigFactory.parseString(settings));
         group.goesUp();
         return group;
+    }
+
+    /** Runs the steps while the server rejects all requests for the group. */
+    public void whileDown(Executable steps) throws Throwable {
+        GroupHandle<SuiteCommand, SuiteReply> handle = live.handle();
+        live.goesDown("the test says so");
+        try {
+            steps.execute();
+        } finally {
+            live.goesUp(handle);
+        }
     }
 
     public void goesUp() {
         KeyExpiry expiry = new KeyExpiry();
         GroupHandle<SuiteCommand, SuiteReply> group =
-                Ringfence.get(system).init(Group.of("registry", expiry.machine()).withVoters("r1"));
+                ringfence.init(Group.of("registry", expiry.machine()).withVoters("r1"));
         metrics.counts(expiry);
-        expiry.keep(system, group);
+        expiry.keep(node.system(), group);
         awaitServing(group);
         live.goesUp(group);
     }
@@ -127,7 +128,7 @@ public final class HttpGroup implements AutoCloseable {
 
     /** Starts the group with another state machine than the built-in one. */
     void goesUp(StateMachine<Suite.State, SuiteCommand, SuiteReply> machine) {
-        var group = Ringfence.get(system).init(Group.of("registry", machine).withVoters("r1"));
+        var group = ringfence.init(Group.of("registry", machine).withVoters("r1"));
         awaitServing(group);
         live.goesUp(group);
     }
@@ -135,26 +136,29 @@ public final class HttpGroup implements AutoCloseable {
     /** Starts the node as one of three, with the other two down. */
     void joinsAlone() {
         live.joins(
-                Ringfence.get(system)
-                        .init(
-                                Group.of("registry", new KeyExpiry().machine())
-                                        .withVoters("r1", "r2", "r3")),
+                ringfence.init(
+                        Group.of("registry", new KeyExpiry().machine())
+                                .withVoters("r1", "r2", "r3")),
                 Optional.empty());
     }
 
     /** The node leaves its cluster gracefully. The HTTP server keeps running. */
     void leave() {
-        CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.clusterLeavingReason());
+        node.leave();
     }
 
     /** The node takes that share of its heap as used. Returns once its leader knows. */
     public void assumeHeapPercent(int percent) {
-        NodeHeap.of(system).assumePercent(percent);
+        NodeHeap.of(node.system()).assumePercent(percent);
         send(request("/v1/registry/no-such-key").DELETE());
     }
 
     MeterRegistry meters() {
         return metrics.registry();
+    }
+
+    public String url() {
+        return server.urlAt("127.0.0.1");
     }
 
     public int port() {
@@ -192,13 +196,7 @@ public final class HttpGroup implements AutoCloseable {
 
     /** Retries the assertion until it passes or times out. */
     public void eventually(Runnable assertion) {
-        TestProbe.create(system)
-                .awaitAssert(
-                        Duration.ofSeconds(60),
-                        () -> {
-                            assertion.run();
-                            return null;
-                        });
+        node.await(assertion);
     }
 
     public record Answer(HttpResponse<byte[]> response) {
@@ -232,7 +230,6 @@ public final class HttpGroup implements AutoCloseable {
     public void close() {
         server.close();
         metrics.close();
-        system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
+        node.close();
     }
 }

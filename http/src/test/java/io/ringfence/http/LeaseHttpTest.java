@@ -20,8 +20,7 @@ class LeaseHttpTest {
 
     @BeforeAll
     static void serve() {
-        group = new HttpGroup();
-        group.goesUp();
+        group = HttpGroup.serving();
         assertThat(group.put("/v1/registry/first?timeout=30s", "x").status()).isEqualTo(200);
     }
 

@@ -36,8 +36,7 @@ class MetricsHttpTest {
 
     @BeforeAll
     static void start() {
-        group = new HttpGroup();
-        group.goesUp();
+        group = HttpGroup.serving();
         assertThat(group.put("/v1/registry/k", "v").status()).isEqualTo(200);
         assertThat(group.get("/v1/registry/k").status()).isEqualTo(200);
         assertThat(group.get("/v1/registry/another").status()).isEqualTo(404);
@@ -80,7 +79,7 @@ class MetricsHttpTest {
                 "ringfence_requests_pending{group='registry',replica='r1'} 0.0",
                 "ringfence_rejected_total{group='registry',reason='failed',replica='r1'} 1.0",
                 "ringfence_heap_level{replica='r1'} 0.0",
-                "ringfence_failover_bound_seconds{leader='silent'} 1.1"
+                "ringfence_failover_bound_seconds{leader='silent'} 10.3"
             },
             quoteCharacter = '`')
     void aNodeReportsTheWorkItDid(String series, String value) {
@@ -149,7 +148,7 @@ class MetricsHttpTest {
     @Test
     void onlyCountersHaveRates() throws IOException {
         String queries =
-                Files.readString(DOCS.resolve("grafana/ringfence.json"))
+                Files.readString(DOCS.resolveSibling("deploy/grafana.json"))
                         + Files.readString(PromQuery.ALERTS);
         assertThat(named(RATED, queries))
                 .hasSizeGreaterThan(10)

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that is about to join rejects every request, and gives the reason. */
+@SuppressWarnings("deprecation") // only LiveGroup serves a group without a ReplicaHost
 class NodeWithoutGroupHttpTest {
     private static HttpGroup group;
 

@@ -19,8 +19,7 @@ class ProbesHttpTest {
 
     @BeforeAll
     static void serve() {
-        group = new HttpGroup();
-        group.goesUp();
+        group = HttpGroup.serving();
         assertThat(group.put("/v1/registry/k?timeout=30s", "value").status()).isEqualTo(200);
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param template the annotations or the legend, which refer to labels of the result
  */
 public record PromQuery(String expression, String template) {
-    static final Path ALERTS = Path.of("../docs/deploy/alerts.yaml");
+    static final Path ALERTS = Path.of("../deploy/alerts.yaml");
 
     /** The labels that Prometheus gives to a target. */
     private static final Set<String> ADDED = Set.of("cluster", "namespace", "job", "instance");
@@ -36,7 +36,7 @@ public record PromQuery(String expression, String template) {
     }
 
     static List<PromQuery> ofDashboard() throws IOException {
-        var dashboard = HttpGroup.JSON.readTree(Path.of("../docs/grafana/ringfence.json").toFile());
+        var dashboard = HttpGroup.JSON.readTree(Path.of("../deploy/grafana.json").toFile());
         return dashboard.findParents("expr").stream()
                 .map(t -> new PromQuery(t.path("expr").asText(), t.path("legendFormat").asText()))
                 .toList();

@@ -26,8 +26,7 @@ class RawRequestsHttpTest {
 
     @BeforeAll
     static void serve() {
-        group = new HttpGroup();
-        group.goesUp();
+        group = HttpGroup.serving();
         assertThat(group.put("/v1/registry/k?timeout=30s", "value").status()).isEqualTo(200);
         assertThat(group.put("/v1/registry/last", "last").status()).isEqualTo(200);
     }

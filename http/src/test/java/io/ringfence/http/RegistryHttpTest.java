@@ -24,8 +24,7 @@ class RegistryHttpTest {
 
     @BeforeAll
     static void serve() {
-        group = new HttpGroup();
-        group.goesUp();
+        group = HttpGroup.serving();
         assertThat(group.put("/v1/registry/first?timeout=30s", "x").status()).isEqualTo(200);
     }
 
@@ -293,7 +292,7 @@ class RegistryHttpTest {
                         "serving",
                         "leader",
                         "phase");
-        assertThat(status.path("node").asText()).startsWith("akka://http-test@127.0.0.1:");
+        assertThat(status.path("node").asText()).startsWith("akka://test@127.0.0.1:");
         assertThat(status.path("group").asText()).isEqualTo("registry");
         assertThat(status.path("role").asText()).isEqualTo("leader");
         assertThat(status.path("leader").asText()).isEqualTo("r1");

@@ -246,6 +246,7 @@ public final class Replicas {
     }
 
     /** A copy of the status with timers and outboxes. */
+    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     public static ReplicaStatus with(ReplicaStatus s, EffectsStatus effects) {
         return new ReplicaStatus(
                 s.node(),

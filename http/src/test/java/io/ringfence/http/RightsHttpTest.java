@@ -3,11 +3,9 @@ package io.ringfence.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.CapturedLog;
 import io.ringfence.http.HttpGroup.Answer;
 import io.ringfence.http.internal.routes.GroupRoutes;
 import io.ringfence.http.internal.server.Routes;
@@ -24,12 +22,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.LoggerFactory;
 
 /** Tokens with rights. For each right, a token of the same name has only that right. */
+@Isolated("reads the audit log of all servers")
 class RightsHttpTest {
     private static final String TOKENS =
             """
@@ -68,6 +67,13 @@ class RightsHttpTest {
             GET /v1/outboxes                | status operate
             POST /v1/outboxes/{name}/skip   | operate
             POST /v1/outboxes/{name}/accept | operate
+            POST /v1/outboxes/{name}/dead-letters/retry | operate
+            POST /v1/outboxes/{name}/dead-letters/drop | operate
+            GET /v1/inspect/entries         | inspect
+            GET /v1/inspect/state           | inspect
+            GET /v1/inspect/timers          | inspect
+            GET /v1/inspect/outboxes/{name} | inspect
+            GET /v1/inspect/outboxes/{name}/dead-letters | inspect
             POST /v1/members/add            | operate
             POST /v1/members/promote        | operate
             POST /v1/members/remove         | operate
@@ -222,24 +228,16 @@ class RightsHttpTest {
 
     @Test
     void anOperatorsRequestIsLoggedWithTheNameOfItsToken() {
-        Logger audit = (Logger) LoggerFactory.getLogger("io.ringfence.http.Audit");
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        audit.setLevel(Level.INFO);
-        audit.addAppender(log);
-        try {
+        CapturedLog log = new CapturedLog("io.ringfence.http.Audit", Level.INFO);
+        try (log) {
             assertThat(ask("root", "POST /v1/snapshot", "").status()).isEqualTo(200);
             assertThat(ask("a", "POST /v1/leader/new-epoch", "").status()).isEqualTo(403);
             assertThat(ask("a", "PUT /v1/registry/a/k", "1").status()).isEqualTo(200);
-        } finally {
-            audit.detachAppender(log);
-            audit.setLevel(null);
         }
         String allowed = "the token 'admin' at 127.0.0.1: POST /v1/snapshot in the group registry";
         String denied =
                 "the token 'team-a' at 127.0.0.1: POST /v1/leader/new-epoch in the group registry";
-        assertThat(log.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
+        assertThat(log.lines())
                 .containsExactly(
                         "operator request by " + allowed,
                         "status 200 for " + allowed,

@@ -2,8 +2,6 @@ package io.ringfence.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.http.HttpGroup.Answer;
 import java.net.http.HttpRequest.BodyPublishers;
 import org.junit.jupiter.api.AutoClose;
@@ -16,14 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SessionHttpTest {
     private static final int SESSIONS_MAX = 20;
 
-    @AutoClose private static final HttpGroup GROUP = serving();
-
-    private static HttpGroup serving() {
-        Config few = ConfigFactory.parseString("ringfence.sessions.open = " + SESSIONS_MAX);
-        HttpGroup group = new HttpGroup(HttpListening.at("127.0.0.1", 0), few);
-        group.goesUp();
-        return group;
-    }
+    @AutoClose
+    private static final HttpGroup GROUP =
+            HttpGroup.serving("ringfence.sessions.open = " + SESSIONS_MAX);
 
     private static String open() {
         Answer opened =

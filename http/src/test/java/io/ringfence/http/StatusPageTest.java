@@ -140,9 +140,9 @@ class StatusPageTest {
                 .containsExactly("2,500 timers are scheduled; the earliest is overdue by 4.0 s.");
         assertThat(browser.texts("#outboxes tbody tr"))
                 .containsExactly(
-                        "history 1,200 390.6 KiB 3/17 90 s",
+                        "history 1,200 390.6 KiB 3/17 90 s 0",
                         "attempt 9 failed: <b>refused</b>",
-                        "mails 1 300 B 3/20 5.0 s",
+                        "mails 1 300 B 3/20 5.0 s 0",
                         "the leader's node has no handler, so the events are kept");
         paint("effects");
     }
@@ -433,8 +433,7 @@ class StatusPageTest {
 
     @Test
     void aRealNodeServesThePage() {
-        try (HttpGroup group = new HttpGroup()) {
-            group.goesUp();
+        try (HttpGroup group = HttpGroup.serving()) {
             assertThat(group.put("/v1/registry/k", "v").status()).isEqualTo(200);
             browser.open("http://127.0.0.1:" + group.port() + "/");
             browser.await(SERVES);

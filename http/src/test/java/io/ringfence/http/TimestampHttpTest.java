@@ -67,8 +67,7 @@ class TimestampHttpTest {
     @DisplayName(
             "C8 timestamps increase whether they come from the log or from the leader's memory")
     void timestampsIncreaseWithAndWithoutASession() {
-        try (HttpGroup group = new HttpGroup()) {
-            group.goesUp();
+        try (HttpGroup group = HttpGroup.serving()) {
             long last = take(group, 1, 0);
             // The leader writes an entry only occasionally, not one per timestamp.
             boolean given = false;

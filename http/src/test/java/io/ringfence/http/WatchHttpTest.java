@@ -33,8 +33,7 @@ class WatchHttpTest {
 
     @BeforeAll
     static void serve() {
-        group = new HttpGroup();
-        group.goesUp();
+        group = HttpGroup.serving();
         assertThat(group.put("/v1/registry/ready?timeout=30s", "x").status()).isEqualTo(200);
     }
 
@@ -230,8 +229,7 @@ class WatchHttpTest {
 
     @Test
     void aNodeThatLeavesEndsItsWatches() throws Exception {
-        try (HttpGroup leaving = new HttpGroup()) {
-            leaving.goesUp();
+        try (HttpGroup leaving = HttpGroup.serving()) {
             assertThat(leaving.put("/v1/registry/ready?timeout=30s", "x").status()).isEqualTo(200);
             HttpResponse<InputStream> watch =
                     HttpClient.newHttpClient()

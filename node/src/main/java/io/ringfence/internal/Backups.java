@@ -5,7 +5,8 @@ import akka.actor.typed.ActorSystem;
 import io.ringfence.GroupBackup;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.client.Callbacks;
+import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -19,16 +20,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Waits until this node's replica has a recent enough snapshot, and opens it as a backup. */
-record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessage> replica) {
+record Backups(
+        ActorSystem<?> system,
+        GroupContext shared,
+        ActorRef<ReplicaMessage> replica,
+        Callbacks callbacks) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    CompletableFuture<Outcome<GroupBackup>> from(Index index, Duration within) {
+    CompletableFuture<Outcome<GroupBackup>> from(Index index, Deadline deadline) {
         CompletableFuture<Outcome<GroupBackup>> outcome = new CompletableFuture<>();
-        poll(index, System.nanoTime() + Requester.bounded(within).toNanos(), outcome);
+        poll(index, deadline, outcome);
         return outcome;
     }
 
-    private void poll(Index index, long endNanos, CompletableFuture<Outcome<GroupBackup>> outcome) {
+    private void poll(
+            Index index, Deadline deadline, CompletableFuture<Outcome<GroupBackup>> outcome) {
         Optional<GroupBackup> backup = backup(index);
         Optional<SnapshotFailure> failure =
                 shared.published().snapshotFailure().filter(f -> !f.at().index().isBefore(index));
@@ -37,13 +43,13 @@ record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessa
         } else if (failure.isPresent()) {
             String reason = shared.replica() + ": " + failure.get().reason();
             outcome.complete(new Outcome.Rejected<>(new Rejection.Failed(reason)));
-        } else if (System.nanoTime() - endNanos >= 0) {
+        } else if (deadline.isOver()) {
             outcome.complete(new Outcome.Rejected<>(new Rejection.NotServing(reason(index))));
         } else {
             system.scheduler()
                     .scheduleOnce(
                             POLL_INTERVAL,
-                            () -> poll(index, endNanos, outcome),
+                            () -> poll(index, deadline, outcome),
                             system.executionContext());
         }
     }
@@ -81,6 +87,7 @@ record Backups(ActorSystem<?> system, GroupContext shared, ActorRef<ReplicaMessa
                 snapshot ->
                         new LocalBackup(
                                 replica,
+                                callbacks,
                                 new BackupHeader(
                                         shared.group(),
                                         state.get().founding().orElseThrow(),

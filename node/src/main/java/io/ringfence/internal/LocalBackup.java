@@ -2,6 +2,7 @@ package io.ringfence.internal;
 
 import akka.actor.typed.ActorRef;
 import io.ringfence.GroupBackup;
+import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.protocol.EntryId;
@@ -11,17 +12,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Reads a snapshot of this node's replica, chunk by chunk. */
+/**
+ * Reads a snapshot of this node's replica, chunk by chunk. The chunks reach the application on
+ * callback threads.
+ */
 final class LocalBackup implements GroupBackup {
     private static final int CHUNK_SECONDS = 20;
 
     private final ActorRef<ReplicaMessage> replica;
+    private final Callbacks callbacks;
     private final BackupHeader header;
     private final Payload encoded;
     private int parts;
 
-    LocalBackup(ActorRef<ReplicaMessage> replica, BackupHeader header) {
+    LocalBackup(ActorRef<ReplicaMessage> replica, Callbacks callbacks, BackupHeader header) {
         this.replica = replica;
+        this.callbacks = callbacks;
         this.header = header;
         this.encoded = Payload.wrap(header.encode());
     }
@@ -45,6 +51,7 @@ final class LocalBackup implements GroupBackup {
         }
         CompletableFuture<Payload> read = new CompletableFuture<>();
         replica.tell(new ReplicaMessage.ReadChunk(header.snapshot().id(), chunk, read));
-        return read.orTimeout(CHUNK_SECONDS, TimeUnit.SECONDS).thenApply(Optional::of);
+        return callbacks.deliver(
+                read.orTimeout(CHUNK_SECONDS, TimeUnit.SECONDS).thenApply(Optional::of));
     }
 }

@@ -24,6 +24,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.GroupBehavior;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.SessionRequester;
@@ -31,6 +32,7 @@ import io.ringfence.api.internal.client.Watches;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.delivery.DeliverySettings;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
+import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeadershipTransferMessage;
 import io.ringfence.internal.message.MembersFormat;
@@ -47,9 +49,11 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.effects.EventId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,6 +72,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     private final GroupContext shared;
     private final Requester<C, R> requester;
     private final Watches<C, R> watches;
+    private final Optional<Inspector> inspector;
     private final DeliverySettings delivery;
     private final LocalOutboxes<C, R> outboxes;
     private final GroupActorMessage.Refs refs;
@@ -94,6 +99,11 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
                         request -> refs.take(request, afterOutcomes));
         this.watches = new Watches<>(requester, () -> shared.published().stopped().isPresent());
         this.refs = refs;
+        requester.observeBy(shared.decisions().traces());
+        this.inspector =
+                shared.decisions().isInspected()
+                        ? Optional.of(new Inspector(shared, machine))
+                        : Optional.empty();
         this.delivery = DeliverySettings.of(system.settings().config());
         this.outboxes = new LocalOutboxes<>(shared, machine, requester, delivery);
         this.end = system.getWhenTerminated().toCompletableFuture();
@@ -101,7 +111,13 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
-        return requester.request(ClientRequest.Kind.COMMAND, command, within);
+        return requester.submit(command, within);
+    }
+
+    @Override
+    public CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
+        return requester.submit(command, metadata, within);
     }
 
     @Override
@@ -122,7 +138,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<R>> submit(C command, InSession session, Duration within) {
-        return requester.request(session, command, within);
+        return requester.submit(command, session, within);
     }
 
     @Override
@@ -152,36 +168,23 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<GroupBackup>> backup(Duration within) {
-        long end = System.nanoTime() + Requester.bounded(within).toNanos();
+        Deadline deadline = Deadline.after(within);
         return snapshot(within)
                 .thenCompose(
-                        marked -> {
-                            if (!(marked instanceof Outcome.Done<EntryId> done)) {
-                                return CompletableFuture.completedFuture(notDone(marked));
-                            }
-                            Duration left = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
-                            return backup(done.result().index(), left);
-                        });
-    }
-
-    private static <T> Outcome<T> notDone(Outcome<?> outcome) {
-        return outcome instanceof Outcome.Rejected<?> o
-                ? new Outcome.Rejected<>(o.rejection())
-                : new Outcome.Unknown<>(((Outcome.Unknown<?>) outcome).reason());
+                        marked ->
+                                marked instanceof Outcome.Done<EntryId> done
+                                        ? backup(done.result().index(), deadline.left())
+                                        : CompletableFuture.completedFuture(
+                                                Requester.notDone(marked)));
     }
 
     @Override
     public CompletionStage<Outcome<GroupBackup>> backup(Index from, Duration within) {
         Optional<String> stopped = shared.published().stopped();
-        if (stopped.isPresent()) {
-            Rejection rejection = new Rejection.NotServing(stopped.get());
-            return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
-        }
+        if (stopped.isPresent()) return Requester.rejected(new Rejection.NotServing(stopped.get()));
         Callbacks callbacks = requester.callbacks();
-        return callbacks
-                .deliver(new Backups(system, shared, refs.replica()).from(from, within))
-                .thenApply(
-                        outcome -> outcome.map(backup -> new DeliveredBackup(backup, callbacks)));
+        Backups backups = new Backups(system, shared, refs.replica(), callbacks);
+        return callbacks.deliver(backups.from(from, Deadline.after(within)));
     }
 
     @Override
@@ -220,10 +223,9 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         try {
             replica = ReplicaId.of(to);
         } catch (IllegalArgumentException e) {
-            Rejection rejection = new Rejection.BadRequest(String.valueOf(e.getMessage()));
-            return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
+            return Requester.rejected(new Rejection.BadRequest(String.valueOf(e.getMessage())));
         }
-        Duration limit = Requester.bounded(within);
+        Duration limit = Deadline.bounded(within);
         // This node may be leaving, in which case the transfer continues without it.
         return this.<LeadershipTransferMessage, LeadershipTransferMessage.Transferred>ask(
                         refs.leadership(),
@@ -299,14 +301,32 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     public CompletionStage<Outcome<EntryId>> skip(
             String outbox, EntryId upTo, int position, Duration within) {
         if (position >= 0) return outboxes.skip(this, outbox, new EventId(upTo, position), within);
-        Rejection invalid =
-                new Rejection.BadRequest("the position of an event must not be negative");
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(invalid));
+        return Requester.rejected(
+                new Rejection.BadRequest("the position of an event must not be negative"));
     }
 
     @Override
     public CompletionStage<Outcome<EntryId>> acceptPosition(String outbox, Duration within) {
         return outboxes.acceptPosition(this, outbox, within);
+    }
+
+    @Override
+    public CompletionStage<Outcome<EntryId>> retryDeadLetters(
+            String outbox, Optional<String> event, Duration within) {
+        return outboxes.changeDeadLetters(
+                this, event.isPresent() ? Kind.RETRY : Kind.RETRY_ALL, outbox, event, within);
+    }
+
+    @Override
+    public CompletionStage<Outcome<EntryId>> dropDeadLetters(
+            String outbox, Optional<String> event, Duration within) {
+        return outboxes.changeDeadLetters(
+                this, event.isPresent() ? Kind.DROP : Kind.DROP_ALL, outbox, event, within);
+    }
+
+    @Override
+    public Optional<Inspector> inspector() {
+        return inspector;
     }
 
     @Override
@@ -336,23 +356,5 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
                             Props.empty());
         }
         return ref;
-    }
-
-    /** A backup whose chunks reach the application on callback threads. */
-    private record DeliveredBackup(GroupBackup backup, Callbacks callbacks) implements GroupBackup {
-        @Override
-        public EntryId at() {
-            return backup.at();
-        }
-
-        @Override
-        public long bytes() {
-            return backup.bytes();
-        }
-
-        @Override
-        public CompletionStage<Optional<Payload>> next() {
-            return callbacks.deliver(backup.next().toCompletableFuture());
-        }
     }
 }

@@ -10,6 +10,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
@@ -34,7 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** The outbox operations of {@link LocalGroupHandle}. */
 final class LocalOutboxes<C, R> {
@@ -60,16 +61,9 @@ final class LocalOutboxes<C, R> {
         this.settings = settings;
     }
 
-    <E> Registration deliver(EventSourced<?, C, E, R> rules, Outbox<E, C> outbox) {
+    <E> Registration deliver(EventSourced<?, C, E, R> definition, Outbox<E, C> outbox) {
         EventSourcedMachine<?, C, E, R> sourced =
-                EventSourcedMachine.of(machine, rules)
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "the group "
-                                                        + shared.group()
-                                                        + " has another state machine: pass the"
-                                                        + " same instance as to Group.of"));
+                EventSourcedMachine.require(shared.group(), machine, definition);
         GroupEffects effects = shared.decisions().effects();
         effects.addHandler(outbox.name());
         Registration running =
@@ -101,7 +95,7 @@ final class LocalOutboxes<C, R> {
                                                                                 ? all
                                                                                 : List.of()))
                                         : CompletableFuture.completedFuture(
-                                                read.map(members -> List.<OutboxStatus>of())));
+                                                Requester.notDone(read)));
     }
 
     private static Outcome<List<OutboxStatus>> leaderOutboxes(List<ReplicaStatus> all) {
@@ -123,19 +117,46 @@ final class LocalOutboxes<C, R> {
 
     CompletionStage<Outcome<EntryId>> skip(
             GroupHandle<?, ?> group, String outbox, EventId upTo, Duration within) {
-        long end = System.nanoTime() + Requester.bounded(within).toNanos();
+        Deadline end = Deadline.after(within);
         Payload request = EffectsCodec.encode(new Acknowledgement(outbox, upTo), Optional.empty());
-        return withStatus(group, outbox, end, found -> send(request, end));
+        return withStatus(group, outbox, end, (found, at) -> send(request, end));
     }
 
-    CompletionStage<Outcome<EntryId>> acceptPosition(
-            GroupHandle<?, ?> group, String outbox, Duration within) {
-        long end = System.nanoTime() + Requester.bounded(within).toNanos();
+    /**
+     * Without an event it names the leader's last entry, so that a repeated request leaves later
+     * dead letters alone.
+     */
+    CompletionStage<Outcome<EntryId>> changeDeadLetters(
+            GroupHandle<?, ?> group,
+            Acknowledgement.Kind kind,
+            String outbox,
+            Optional<String> event,
+            Duration within) {
+        Optional<EventId> one = event.flatMap(EventId::parse);
+        if (event.isPresent() && one.isEmpty()) {
+            return rejected("a dead letter is named by the id of its event, such as 3/1207.0");
+        }
+        Deadline end = Deadline.after(within);
         return withStatus(
                 group,
                 outbox,
                 end,
-                found -> {
+                (found, at) -> {
+                    if (found.deadLetters() == 0) return rejected("the outbox has no dead letters");
+                    Acknowledgement change =
+                            Acknowledgement.of(kind, outbox, one.orElse(EventId.endOf(at)));
+                    return send(EffectsCodec.encode(change, Optional.empty()), end);
+                });
+    }
+
+    CompletionStage<Outcome<EntryId>> acceptPosition(
+            GroupHandle<?, ?> group, String outbox, Duration within) {
+        Deadline end = Deadline.after(within);
+        return withStatus(
+                group,
+                outbox,
+                end,
+                (found, at) -> {
                     if (found.stopped().isEmpty()) {
                         return rejected(
                                 "the outbox has not stopped at the position of a read model, so"
@@ -150,14 +171,14 @@ final class LocalOutboxes<C, R> {
      * The leader's node acts on an acceptance after the entry, so only the status has the result.
      */
     private static CompletionStage<Outcome<EntryId>> resumed(
-            GroupHandle<?, ?> group, String outbox, Outcome<EntryId> sent, long end) {
+            GroupHandle<?, ?> group, String outbox, Outcome<EntryId> sent, Deadline end) {
         if (!(sent instanceof Outcome.Done<EntryId>)) {
             return CompletableFuture.completedFuture(sent);
         }
-        if (until(end).isNegative()) {
+        if (end.isOver()) {
             return CompletableFuture.completedFuture(new Outcome.Unknown<>(NOT_RESUMED));
         }
-        return status(group, until(end))
+        return status(group, end.left())
                 .thenApply(status -> named(status.orElseGet(other -> List.of()), outbox))
                 .thenCompose(
                         now ->
@@ -171,17 +192,16 @@ final class LocalOutboxes<C, R> {
     private static CompletionStage<Outcome<EntryId>> withStatus(
             GroupHandle<?, ?> group,
             String outbox,
-            long end,
-            Function<OutboxStatus, CompletionStage<Outcome<EntryId>>> then) {
-        return status(group, until(end))
+            Deadline end,
+            BiFunction<OutboxStatus, EntryId, CompletionStage<Outcome<EntryId>>> then) {
+        return status(group, end.left())
                 .thenCompose(
                         status -> {
                             if (!(status instanceof Outcome.Done<List<OutboxStatus>> done)) {
-                                return CompletableFuture.completedFuture(
-                                        status.map(none -> EntryId.ZERO));
+                                return CompletableFuture.completedFuture(Requester.notDone(status));
                             }
                             return named(done.result(), outbox)
-                                    .map(then)
+                                    .map(found -> then.apply(found, done.at()))
                                     .orElseGet(() -> unknownOutbox(done.result()));
                         });
     }
@@ -198,17 +218,12 @@ final class LocalOutboxes<C, R> {
     }
 
     private static CompletionStage<Outcome<EntryId>> rejected(String why) {
-        return CompletableFuture.completedFuture(
-                new Outcome.Rejected<>(new Rejection.BadRequest(why)));
+        return Requester.rejected(new Rejection.BadRequest(why));
     }
 
-    private CompletionStage<Outcome<EntryId>> send(Payload request, long end) {
+    private CompletionStage<Outcome<EntryId>> send(Payload request, Deadline end) {
         return requester
-                .requestRaw(ClientRequest.Kind.ACKNOWLEDGE, request, until(end))
+                .requestRaw(ClientRequest.Kind.ACKNOWLEDGE, request, end.left())
                 .thenApply(Requester::entry);
-    }
-
-    private static Duration until(long endNanos) {
-        return Duration.ofNanos(endNanos - System.nanoTime());
     }
 }

@@ -8,7 +8,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
 import com.typesafe.config.Config;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
+import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.FailoverBound;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
@@ -46,6 +46,7 @@ import io.ringfence.internal.metrics.FailoverGauges;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.metrics.HeapGauges;
 import io.ringfence.internal.metrics.MeterFactory;
+import io.ringfence.internal.metrics.Traces;
 import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.Storage;
@@ -79,6 +80,7 @@ public final class NodeGroups {
     private final ReachabilityState reachability;
     private final Map<String, Started<?, ?>> started = new HashMap<>();
     private final MeterFactory meterFactory = new MeterFactory();
+    private ObservationRegistry observations = ObservationRegistry.NOOP;
     private final HostedGroups hosted;
     private final MemoryBudget budget;
     private final DataOwnership data;
@@ -116,6 +118,11 @@ public final class NodeGroups {
     /** See {@link io.ringfence.Ringfence#metrics}. */
     public void metrics(MeterRegistry registry) {
         meterFactory.addRegistry(registry);
+    }
+
+    /** See {@link io.ringfence.Ringfence#observations}. */
+    public synchronized void observations(ObservationRegistry registry) {
+        observations = registry;
     }
 
     /** See {@link io.ringfence.Ringfence#init}. */
@@ -158,30 +165,36 @@ public final class NodeGroups {
     }
 
     private GroupContext createContext(Roster roster, StateMachine<?, ?, ?> machine) {
+        MeterFactory own = meterFactory.with("replica", settings.replica().name());
         if (started.isEmpty()) {
             FailoverGauges.register(meterFactory, FailoverBound.of(system.settings().config()));
-            HeapGauges.register(meterFactory, settings.replica(), NodeHeap.of(system)::reading);
+            HeapGauges.register(own, NodeHeap.of(system)::reading);
         }
         LaterCommands laterCommands = LaterCommands.of(machine);
         laterCommands.markSupportedBy(settings.replica());
         PublishedState published = new PublishedState(laterCommands);
-        Tags tags = Tags.of("group", roster.group(), "replica", settings.replica().name());
-        StateGauges.register(meterFactory, tags, published);
-        GroupMetrics metrics = GroupMetrics.of(meterFactory, roster.group(), tags);
+        MeterFactory meters = own.with("group", roster.group());
+        StateGauges.register(meters, published);
+        GroupMetrics metrics = GroupMetrics.of(meters, roster.group());
         Timers timers = reachability.timers().withWallAhead(settings.clockOffset());
         LongSupplier timeMillis = () -> published.timeMillis(timers.moment());
         LeaderDecisions decisions =
-                LeaderDecisions.of(roster.group(), machine, effects(tags, machine, timeMillis));
+                LeaderDecisions.of(
+                        roster.group(),
+                        machine,
+                        effects(meters, machine, timeMillis),
+                        new Traces(observations, roster.group()),
+                        system.settings().config().getBoolean("ringfence.inspector"));
         return new GroupContext(
                 roster, settings, timers, published, metrics, decisions, budget, false);
     }
 
     /** Only event-sourced groups have timers and outboxes, and metrics for them. */
     private GroupEffects effects(
-            Tags tags, StateMachine<?, ?, ?> machine, LongSupplier timeMillis) {
+            MeterFactory meters, StateMachine<?, ?, ?> machine, LongSupplier timeMillis) {
         if (!(machine instanceof EventSourcedMachine)) return GroupEffects.none();
         SizeSetting outbox = SizeSetting.of(system.settings().config(), "ringfence.outbox.size");
-        return new GroupEffects(meterFactory, tags, timeMillis, () -> budget.effects(outbox));
+        return new GroupEffects(meters, timeMillis, () -> budget.effects(outbox));
     }
 
     @SuppressWarnings("unchecked") // the machine is the same, and with it the types
@@ -207,17 +220,18 @@ public final class NodeGroups {
     }
 
     private <S, C, R> LocalGroupHandle<C, R> start(
-            StateMachine<S, C, R> rules, GroupContext shared) {
+            StateMachine<S, C, R> stateMachine, GroupContext shared) {
         int replyBytesMax = settings.replyBytesMax();
         SizeSetting kept =
                 SizeSetting.of(system.settings().config(), "ringfence.watches.kept-size");
         NodeHeap heap = NodeHeap.of(system);
         ChangeHistory<R> changes =
                 new ChangeHistory<>(
-                        rules.codec(),
+                        stateMachine.codec(),
                         replyBytesMax,
                         () -> budget.changeBytes(kept, replyBytesMax, heap.isGivingBack()));
-        Machine<S, C, R> machine = new Machine<>(rules, replyBytesMax, changes, shared.decisions());
+        Machine<S, C, R> machine =
+                new Machine<>(stateMachine, replyBytesMax, changes, shared.decisions());
         SoleOwnership sole = new SoleOwnership(OwnershipSetup.of(system));
         ActorRef<GroupActorMessage> parent =
                 system.systemActorOf(
@@ -232,7 +246,7 @@ public final class NodeGroups {
         GroupActorMessage.Refs refs = awaitRefs(parent);
         balance.tell(new BalanceActor.Started(shared, refs.leadership()));
         SingletonPlaceholder.start(system, shared.group());
-        return new LocalGroupHandle<>(system, shared, rules, refs);
+        return new LocalGroupHandle<>(system, shared, stateMachine, refs);
     }
 
     private Storage storage(GroupContext shared, Ownership ownership, SoleOwnership sole) {

@@ -16,7 +16,7 @@ import javax.sql.DataSource;
  * <p>The handler runs on the leader's node, on a thread of its own, and may block. The thread is
  * interrupted when the node stops leading. Each committed event is delivered at least once, and
  * first deliveries are in the order of the log. After an exception the same event is delivered
- * again, after a pause that grows from 100 ms to 30 s.
+ * again, after a pause that grows from 100 ms to 30 s. A {@link DeliveryPolicy} changes that.
  *
  * <p>A call is abandoned when its event is skipped, when the epoch ends, and after {@code
  * ringfence.outbox.call-timeout}. If it ignores the interrupt, the next call runs beside it.
@@ -36,6 +36,11 @@ public sealed interface Outbox<E, C> {
          *     the state machine rejects it, the event stays in the outbox
          */
         Optional<C> handle(Published<E> next) throws Exception;
+
+        /** Empty for one call at a time, in the order of the log, without dead letters. */
+        default Optional<DeliveryPolicy<? super E>> policy() {
+            return Optional.empty();
+        }
     }
 
     /** Handles several events at a time. */
@@ -82,6 +87,29 @@ public sealed interface Outbox<E, C> {
     /** For calls to other services, whose results go back into the state machine. */
     static <E, C> Outbox<E, C> each(String name, Handler<E, C> handler) {
         return new Each<>(name, handler);
+    }
+
+    /**
+     * For receivers that are slow, or that may never accept an event. With concurrent calls, the
+     * handler must be thread-safe.
+     */
+    static <E, C> Outbox<E, C> each(
+            String name, DeliveryPolicy<? super E> policy, Handler<E, C> handler) {
+        Objects.requireNonNull(policy, "policy");
+        Objects.requireNonNull(handler, "handler");
+        return each(
+                name,
+                new Handler<E, C>() {
+                    @Override
+                    public Optional<C> handle(Published<E> next) throws Exception {
+                        return handler.handle(next);
+                    }
+
+                    @Override
+                    public Optional<DeliveryPolicy<? super E>> policy() {
+                        return Optional.of(policy);
+                    }
+                });
     }
 
     /** For message brokers: up to 4,096 events at a time, and one at a time after a failure. */

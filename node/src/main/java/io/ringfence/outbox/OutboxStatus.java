@@ -18,7 +18,9 @@ import java.util.Optional;
  *     node runs an earlier build
  * @param stopped why delivery waits for {@code GroupHandle.acceptPosition}: {@code gap}, {@code
  *     foreign} or {@code restored}. {@code lastError} then has the details
- * @param call the call of the handler that is in flight
+ * @param call the oldest call of the handler that is in flight
+ * @param deadLetters the number of events that were given up. They count towards {@code bytes}, but
+ *     not towards {@code events}
  */
 public record OutboxStatus(
         String name,
@@ -31,7 +33,8 @@ public record OutboxStatus(
         Optional<String> lastError,
         Optional<Integer> oldestPosition,
         Optional<String> stopped,
-        Optional<Call> call) {
+        Optional<Call> call,
+        long deadLetters) {
     /**
      * A call of the handler that has not returned.
      *
@@ -40,7 +43,7 @@ public record OutboxStatus(
      */
     public record Call(String subject, long ageMillis, boolean slow) {}
 
-    /** Without the position of the next event, not stopped, and without a call. */
+    /** Without the position of the next event, not stopped, and without a call or dead letters. */
     public OutboxStatus(
             String name,
             long events,
@@ -61,7 +64,8 @@ public record OutboxStatus(
                 lastError,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                0);
     }
 
     /** Why the outbox is not being delivered, as a sentence; empty when it is. */

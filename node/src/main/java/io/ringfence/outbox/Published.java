@@ -3,6 +3,7 @@ package io.ringfence.outbox;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.EventId;
 import java.time.Instant;
+import java.util.Map;
 
 /**
  * An event in an outbox. Its {@link #key} is the same at each attempt to deliver it.
@@ -12,8 +13,20 @@ import java.time.Instant;
  * @param time of that entry, on the replicated clock
  * @param origin 16 random hexadecimal digits of the leader that published the event; empty if the
  *     event was published before data format 3
+ * @param metadata of the command that published the event
  */
-public record Published<E>(EntryId id, int position, Instant time, E event, String origin) {
+public record Published<E>(
+        EntryId id,
+        int position,
+        Instant time,
+        E event,
+        String origin,
+        Map<String, String> metadata) {
+    /** Without metadata. */
+    public Published(EntryId id, int position, Instant time, E event, String origin) {
+        this(id, position, time, event, origin, Map.of());
+    }
+
     /** Without an origin. */
     public Published(EntryId id, int position, Instant time, E event) {
         this(id, position, time, event, "");

@@ -5,6 +5,7 @@ import io.ringfence.fence.internal.RowLock;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.outbox.internal.Position;
 import io.ringfence.outbox.internal.PositionedTarget;
+import io.ringfence.outbox.internal.Transactions;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.EventId;
 import java.sql.Connection;
@@ -48,12 +49,27 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
     private final String outbox;
     private final DataSource target;
     private final Outbox.SqlBatchHandler<E> handler;
+    private final Optional<Transactions> transactions;
     private final Set<String> prepared = ConcurrentHashMap.newKeySet();
 
     SqlTarget(String outbox, DataSource target, Outbox.SqlBatchHandler<E> handler) {
+        this(outbox, target, handler, Optional.empty());
+    }
+
+    private SqlTarget(
+            String outbox,
+            DataSource target,
+            Outbox.SqlBatchHandler<E> handler,
+            Optional<Transactions> transactions) {
+        this.transactions = transactions;
         this.outbox = outbox;
         this.target = Objects.requireNonNull(target, "target");
         this.handler = Objects.requireNonNull(handler, "handler");
+    }
+
+    @Override
+    public SqlTarget<E> in(Transactions others) {
+        return new SqlTarget<>(outbox, target, handler, Optional.of(others));
     }
 
     /** For tests, which have no group whose history the position could be checked against. */
@@ -74,7 +90,11 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
                 new RowLock(table, row, row + attempt.owner(), attempt.epoch(), attempt.number());
         // After a failure the row is created again: an operator may have deleted it.
         if (!prepared.remove(row)) table.prepare(row);
-        Position written = table.durably(sql -> write(sql, lock, attempt, events));
+        FenceTable.Work<Position> work = sql -> write(sql, lock, attempt, events);
+        Position written =
+                transactions.isEmpty()
+                        ? table.durably(work)
+                        : transactions.get().run(target, sql -> table.within(sql, work));
         prepared.add(row);
         return written;
     }

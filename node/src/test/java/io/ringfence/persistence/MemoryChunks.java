@@ -18,6 +18,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -28,6 +30,10 @@ import java.util.function.Supplier;
  */
 public final class MemoryChunks implements ChunkStores {
     private static final int CHUNK_BYTES = 32;
+
+    /** Not the common pool, whose only thread a test may be blocking. */
+    private static final Executor THREADS = Executors.newCachedThreadPool();
+
     private static final Map<String, Map<ChunkedSnapshot, SortedMap<Integer, Payload>>> DISKS =
             new ConcurrentHashMap<>();
 
@@ -189,8 +195,7 @@ public final class MemoryChunks implements ChunkStores {
             String disk, Map<ChunkedSnapshot, SortedMap<Integer, Payload>> held, int chunkBytes)
             implements ChunkStore {
         private static <T> CompletionStage<T> done(Supplier<T> work) {
-            // Not in the common pool, whose only thread a test may be blocking.
-            return CompletableFuture.supplyAsync(work, task -> new Thread(task).start());
+            return CompletableFuture.supplyAsync(work, THREADS);
         }
 
         private SortedMap<Integer, Payload> of(ChunkedSnapshot snapshot) {

@@ -1,6 +1,7 @@
 package io.ringfence.persistence;
 
 import com.typesafe.config.Config;
+import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.persistence.jdbc.Deadline;
 import io.ringfence.persistence.journal.AdvisoryLockConnection;
 import io.ringfence.persistence.journal.AdvisoryLockConnection.Holder;
@@ -111,9 +112,7 @@ public final class SessionLock implements Ownership, AutoCloseable, ChunkConnect
             session.close();
             throw e;
         }
-        Thread thread = new Thread(this::confirmLoop, "ringfence-session-lock");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.named("ringfence-session-lock", this::confirmLoop).start();
     }
 
     /** Tries to take all locks. Returns the other holder, or empty on success. */

@@ -10,6 +10,7 @@ import io.ringfence.persistence.snapshot.SnapshotWriter;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.Sessions;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -102,7 +103,7 @@ public final class ChunkFixture {
 
     /** A state without sessions. */
     static SnapshotRecords of(Iterator<byte[]> state) {
-        return new SnapshotRecords(Sessions.NONE, state);
+        return new SnapshotRecords(Sessions.NONE, PendingEffects.NONE, state);
     }
 
     public static ChunkedSnapshot write(ChunkStore store, EntryId id, Iterable<byte[]> records) {

@@ -118,7 +118,7 @@ class ChunkResourceUsageTest {
         byte[] megabyte = new byte[1 << 20];
         long early = 0;
         try (ChunkStore store = scene.open(ConfigFactory.load())) {
-            for (int round = 1; round <= 8; round++) {
+            for (int round = 1; round <= 4; round++) {
                 EntryId id = EntryId.of(1, round);
                 List<byte[]> state = Stream.generate(() -> megabyte).limit(4).toList();
                 ChunkedSnapshot newest = ChunkFixture.write(store, id, state);

@@ -7,10 +7,14 @@ import io.ringfence.persistence.codec.EventCodec;
 import io.ringfence.persistence.codec.MessageCodec;
 import io.ringfence.persistence.codec.StateCodec;
 import io.ringfence.protocol.message.Message;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
@@ -40,24 +44,23 @@ class DamageTest {
     @MethodSource("events")
     @DisplayName("V7 a corrupt journal row is rejected, whichever bit flips")
     void everyDamagedEventIsRejected(String name) {
-        everyDamageIsRefused(EventCodec.encode(Samples.events().get(name)), EventCodec::decode);
+        byte[] whole = EventCodec.encode(Samples.events().get(name));
+        forEachDamage(whole, bytes -> assertThat(corrupt(bytes, EventCodec::decode)).isPresent());
     }
 
     @ParameterizedTest
     @MethodSource("states")
     @DisplayName("V7 a corrupt snapshot is rejected, whichever bit flips")
     void everyDamagedStateIsRejected(String name) {
-        everyDamageIsRefused(StateCodec.encode(Samples.states().get(name)), StateCodec::decode);
+        byte[] whole = StateCodec.encode(Samples.states().get(name));
+        forEachDamage(whole, bytes -> assertThat(corrupt(bytes, StateCodec::decode)).isPresent());
     }
 
     @ParameterizedTest
     @MethodSource("messages")
     void aDamagedMessageIsRejectedOrDecodesToAValidMessage(String name) {
-        byte[] whole = MessageCodec.encode(Samples.messages().get(name));
-        for (int size = 0; size < whole.length; size++) valueOrCorrupt(Arrays.copyOf(whole, size));
-        for (int bit = 0; bit < whole.length * 8; bit++) valueOrCorrupt(flipped(whole, bit));
-        Random random = new Random(SEED);
-        for (int i = 0; i < TRIES; i++) valueOrCorrupt(mauled(whole, random));
+        forEachDamage(
+                MessageCodec.encode(Samples.messages().get(name)), DamageTest::valueOrCorrupt);
     }
 
     @Test
@@ -87,18 +90,15 @@ class DamageTest {
                                 + " its 3 bytes end before its checksum does");
     }
 
-    private static <T> void everyDamageIsRefused(byte[] whole, Function<byte[], T> decode) {
-        for (int size = 0; size < whole.length; size++) {
-            assertThat(corrupt(Arrays.copyOf(whole, size), decode)).isPresent();
-        }
-        for (int bit = 0; bit < whole.length * 8; bit++) {
-            assertThat(corrupt(flipped(whole, bit), decode)).isPresent();
-        }
+    /** Checks on another thread, whose short stack makes the many exceptions cheap. */
+    private static void forEachDamage(byte[] whole, Consumer<byte[]> check) {
+        List<byte[]> damaged = new ArrayList<>();
+        for (int size = 0; size < whole.length; size++) damaged.add(Arrays.copyOf(whole, size));
+        for (int bit = 0; bit < whole.length * 8; bit++) damaged.add(flipped(whole, bit));
         Random random = new Random(SEED);
-        for (int i = 0; i < TRIES; i++) {
-            byte[] mauled = mauled(whole, random);
-            if (!Arrays.equals(mauled, whole)) assertThat(corrupt(mauled, decode)).isPresent();
-        }
+        for (int i = 0; i < TRIES; i++) damaged.add(mauled(whole, random));
+        damaged.removeIf(bytes -> Arrays.equals(bytes, whole));
+        CompletableFuture.runAsync(() -> damaged.forEach(check)).join();
     }
 
     /** Throws unless the result is a corrupt record, or a message that survives a round trip. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
 class DatabaseReadinessTest {
-    @RegisterExtension static final SharedServer SERVER = new SharedServer();
+    @RegisterExtension static final SharedServer SERVER = new SharedServer().durable();
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -11,8 +11,10 @@ import io.ringfence.persistence.snapshot.SnapshotRecords;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +38,8 @@ class EffectsFormatTest {
                     Optional.of(new Acknowledgement("in", EventId.endOf(EntryId.of(7, 1)))),
                     List.of("b"),
                     List.of(new ScheduledTimer("ü😀", 9, 2)),
-                    List.of("out"));
+                    List.of("out"),
+                    0);
 
     private static byte[] entry(EntryEffects effects) {
         return EntryCodec.encode(Entry.of(ID, 5, Content.Decided.of(EVENTS, effects)));
@@ -115,5 +119,59 @@ class EffectsFormatTest {
                                         pending.with(new ScheduledTimer("c", 1)),
                                         records.iterator()))
                 .hasMessageContaining("differ");
+    }
+
+    @Test
+    void deadLettersAndMetadataSurviveEntriesAndSnapshots() {
+        Metadata metadata = Metadata.of(Map.of("user", "änn", "empty", ""));
+        EntryEffects publishes = EntryEffects.of(List.of(), List.of(), List.of("o"));
+        PendingEffects pending = PendingEffects.NONE.after(ID, 5, EVENTS, publishes, metadata);
+        DeadLetter.Cause cause = new DeadLetter.Cause(3, "404");
+        long index = 50;
+        for (Acknowledgement each :
+                List.of(
+                        Acknowledgement.dead("o", new EventId(ID, 0), cause),
+                        Acknowledgement.dead("o", new EventId(ID, 1), cause),
+                        Acknowledgement.of(Acknowledgement.Kind.RETRY, "o", new EventId(ID, 1)))) {
+            EntryEffects effects = EntryEffects.NONE.acknowledging(each);
+            Entry entry =
+                    Entry.of(
+                            EntryId.of(7, ++index),
+                            index,
+                            new Content.Decided(
+                                    List.of(),
+                                    Payload.EMPTY,
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    effects,
+                                    metadata,
+                                    "Pay"));
+            assertThat(EntryCodec.decode(EntryCodec.encode(entry))).isEqualTo(entry);
+            pending = pending.after(entry.id(), index, List.of(), effects);
+        }
+        List<byte[]> records = new ArrayList<>();
+        EffectsCodec.encode(pending).forEach(part -> part.forEachRemaining(records::add));
+
+        assertThat(pending.outbox("o").deadLetters()).hasSize(1);
+        assertThat(EffectsCodec.decode(records.iterator())).isEqualTo(pending);
+        Entry command =
+                Entry.of(ID, 5, new Content.Command(Payload.utf8("c"), Optional.empty(), metadata));
+        assertThat(EntryCodec.decode(EntryCodec.encode(command))).isEqualTo(command);
+    }
+
+    @Test
+    void aLeaderOfAnEarlierBuildRemovesNothingForAnAcknowledgementOfOneEvent() throws IOException {
+        Payload request =
+                EffectsCodec.encode(
+                        Acknowledgement.of(Acknowledgement.Kind.ONE, "o", new EventId(ID, 1)),
+                        Optional.empty());
+        Proto.Acknowledge.Builder known =
+                Proto.Acknowledge.parseFrom(request.toByteArray()).toBuilder();
+        known.getAcknowledgementBuilder().clearSelection();
+
+        assertThat(
+                        EffectsCodec.acknowledge(1, Payload.wrap(known.build().toByteArray()))
+                                .acknowledgement())
+                .isEqualTo(new Acknowledgement("o", EventId.ZERO));
     }
 }

@@ -9,14 +9,11 @@ import io.ringfence.persistence.postgres.Command;
 import io.ringfence.persistence.postgres.OsProcess;
 import io.ringfence.persistence.postgres.PostgresDataDirectory;
 import io.ringfence.protocol.ReplicaId;
-import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EmbeddedPostgresTest {
     private static final ReplicaId R1 = ReplicaId.of("r1");
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String TABLE = "CREATE TABLE IF NOT EXISTS kept (value int)";
     private static final Config WITHOUT_TEMPLATE =
             ConfigFactory.parseString("ringfence.embedded-postgres.template-directory = \"\"")
                     .withFallback(all());
@@ -53,7 +51,14 @@ class EmbeddedPostgresTest {
         EmbeddedPostgres first = EmbeddedPostgres.start(directory);
         write(first.database(), 7);
         assertThat(first.alive()).isTrue();
+        Thread.currentThread().interrupt();
         first.stop();
+        assertThat(Thread.interrupted()).as("the interrupt is kept").isTrue();
+        assertThat(temporary.resolve("postgres/postgres.log"))
+                .content()
+                .as("an interrupted thread stops the server cleanly")
+                .contains("received fast shutdown request")
+                .doesNotContain("immediate shutdown");
         assertThat(first.alive()).isFalse();
         assertThat(first.stop()).isZero();
         String fsGroup = "chmod -R g+rwX . && find . -type d -exec chmod g+s {} +";
@@ -63,19 +68,8 @@ class EmbeddedPostgresTest {
         List<String> find = List.of("find", "postgres", "-perm", "-g+w");
         assertThat(Command.run(find, temporary, LIMIT)).isEqualTo(new Command(0, ""));
         assertThat(second.adopted()).isFalse();
+        assertThat(port(second)).isEqualTo(port(first));
         assertThat(written(second.database())).containsExactly(7);
-    }
-
-    @Test
-    void anInterruptedThreadStopsTheServerCleanly() throws Exception {
-        EmbeddedPostgres server = EmbeddedPostgres.start(directory);
-        Thread.currentThread().interrupt();
-        server.stop();
-        assertThat(Thread.interrupted()).as("the interrupt is kept").isTrue();
-        assertThat(temporary.resolve("postgres/postgres.log"))
-                .content()
-                .contains("received fast shutdown request")
-                .doesNotContain("immediate shutdown");
     }
 
     /** {@code initdb} and {@code pg_ctl} start the server through a shell. */
@@ -101,7 +95,13 @@ class EmbeddedPostgresTest {
 
     @Test
     void copiesOfATemplateShareNeitherDataNorPassword() throws Exception {
+        Files.createDirectories(temporary.resolve("postgres.unfinished/base"));
+        Files.writeString(temporary.resolve("postgres.secret"), "old");
         Database first = EmbeddedPostgres.start(directory).database();
+        assertThat(written(first)).isEmpty();
+        assertThat(temporary)
+                .as("a half-created database is replaced")
+                .isDirectoryNotContaining("glob:**/postgres.*");
         write(first, 7);
         Path path = temporary.resolve("second");
         try (DataDirectory other = DataDirectory.open(path, "g", R1)) {
@@ -123,7 +123,7 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void theServerIsDurableAndLocalOnlyWhateverTheSettings() throws Exception {
+    void theServerIsDurableLocalOnlyAndDetachedWhateverTheSettings() throws Exception {
         Database database = EmbeddedPostgres.start(directory, settings("fsync", "off")).database();
         assertThat(List.of("fsync", "synchronous_commit", "full_page_writes", "data_checksums"))
                 .allSatisfy(setting -> assertThat(setting(database, setting)).isEqualTo("on"));
@@ -132,6 +132,11 @@ class EmbeddedPostgresTest {
 
         Database stranger = new Database(database.jdbcUrl(), database.user(), "guess");
         assertThatThrownBy(() -> stranger.connect(LIMIT).close()).hasMessageContaining("password");
+
+        long postmaster = cluster().processes().postmaster().getAsLong();
+        assertThat(Files.readString(Path.of("/proc/" + postmaster + "/stat")).split(" ")[4])
+                .as("its own process group, which a terminal's Ctrl-C does not reach")
+                .isEqualTo(Long.toString(postmaster));
     }
 
     @Test
@@ -139,20 +144,17 @@ class EmbeddedPostgresTest {
         EmbeddedPostgres first = EmbeddedPostgres.start(directory);
         int port = port(first);
         first.stop();
-        EmbeddedPostgres second = EmbeddedPostgres.start(directory);
-        assertThat(port(second)).isEqualTo(port);
-        second.stop();
 
         Config own = ConfigFactory.parseString("akka.remote.artery.canonical.port = " + port);
-        EmbeddedPostgres third = EmbeddedPostgres.start(directory, own.withFallback(all()));
-        assertThat(port(third)).isNotEqualTo(port);
-        int next = port(third);
-        third.stop();
+        EmbeddedPostgres second = EmbeddedPostgres.start(directory, own.withFallback(all()));
+        assertThat(port(second)).isNotEqualTo(port);
+        int next = port(second);
+        second.stop();
 
         String seed = "akka.cluster.seed-nodes = [\"akka://x@127.0.0.1:%d\"]".formatted(next);
         Config seeds = ConfigFactory.parseString(seed);
-        EmbeddedPostgres fourth = EmbeddedPostgres.start(directory, seeds.withFallback(all()));
-        assertThat(port(fourth)).isNotEqualTo(next);
+        EmbeddedPostgres third = EmbeddedPostgres.start(directory, seeds.withFallback(all()));
+        assertThat(port(third)).isNotEqualTo(next);
     }
 
     private static Config all() {
@@ -160,7 +162,7 @@ class EmbeddedPostgresTest {
     }
 
     private static int port(EmbeddedPostgres server) {
-        return URI.create(server.database().jdbcUrl().substring("jdbc:".length())).getPort();
+        return port(server.database().jdbcUrl());
     }
 
     @Test
@@ -186,15 +188,21 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void aLeftoverWithOtherSettingsIsRestarted() throws Exception {
-        EmbeddedPostgres first = EmbeddedPostgres.start(directory);
-        write(first.database(), 7);
-
+    void aLeftoverIsRestartedForOtherSettingsAndCanBeStoppedByItsDirectory() throws Exception {
+        write(EmbeddedPostgres.start(directory).database(), 7);
         EmbeddedPostgres second =
                 EmbeddedPostgres.start(directory, settings("max_connections", "12"));
         assertThat(second.adopted()).isFalse();
         assertThat(setting(second.database(), "max_connections")).isEqualTo("12");
         assertThat(written(second.database())).containsExactly(7);
+
+        assertThatThrownBy(() -> EmbeddedPostgres.stopLeftover(temporary))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContaining("in use");
+        directory.close();
+        assertThat(EmbeddedPostgres.stopLeftover(temporary)).isPresent();
+        assertThat(second.alive()).isFalse();
+        assertThat(EmbeddedPostgres.stopLeftover(temporary)).isEmpty();
     }
 
     @Test
@@ -278,17 +286,6 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void aHalfCreatedDatabaseIsRecreated() throws Exception {
-
-        Files.createDirectories(temporary.resolve("postgres.unfinished/base"));
-        Files.writeString(temporary.resolve("postgres.secret"), "old");
-        assertThat(written(EmbeddedPostgres.start(directory).database())).isEmpty();
-        assertThat(temporary)
-                .isDirectoryNotContaining(
-                        file -> file.getFileName().toString().startsWith("postgres."));
-    }
-
-    @Test
     void dataOfAnotherVersionIsRejected() throws Exception {
         Files.createDirectory(cluster().directory());
         Files.writeString(cluster().directory().resolve("PG_VERSION"), "9\n");
@@ -327,30 +324,6 @@ class EmbeddedPostgresTest {
         server.stop();
         aFailedStartReportsTheReason();
         assertThat(log).content().doesNotContain("flooded");
-    }
-
-    @Test
-    void aTerminalsCtrlCDoesNotReachTheServer() throws Exception {
-        EmbeddedPostgres.start(directory);
-        long postmaster = cluster().processes().postmaster().getAsLong();
-        Command asked =
-                Command.run(
-                        List.of("sh", "-c", "cut -d' ' -f5 /proc/" + postmaster + "/stat"),
-                        temporary,
-                        LIMIT);
-        assertThat(asked.output()).as("its process group").isEqualTo(Long.toString(postmaster));
-    }
-
-    @Test
-    void aLeftoverCanBeStoppedByItsDirectory() throws Exception {
-        EmbeddedPostgres server = EmbeddedPostgres.start(directory);
-        assertThatThrownBy(() -> EmbeddedPostgres.stopLeftover(temporary))
-                .isInstanceOf(StartupException.class)
-                .hasMessageContaining("in use");
-        directory.close();
-        assertThat(EmbeddedPostgres.stopLeftover(temporary)).isPresent();
-        assertThat(server.alive()).isFalse();
-        assertThat(EmbeddedPostgres.stopLeftover(temporary)).isEmpty();
     }
 
     @Test
@@ -407,30 +380,15 @@ class EmbeddedPostgresTest {
     }
 
     private static void write(Database database, int value) throws SQLException {
-        try (Connection connection = database.connect(LIMIT);
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE IF NOT EXISTS kept (value int)");
-            statement.execute("INSERT INTO kept VALUES (" + value + ")");
-        }
+        SharedServer.run(database, TABLE, "INSERT INTO kept VALUES (" + value + ")");
     }
 
     private static List<Integer> written(Database database) throws SQLException {
-        try (Connection connection = database.connect(LIMIT);
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE IF NOT EXISTS kept (value int)");
-            ResultSet rows =
-                    statement.executeQuery("SELECT coalesce(array_agg(value), '{}') FROM kept");
-            rows.next();
-            return List.of((Integer[]) rows.getArray(1).getArray());
-        }
+        SharedServer.run(database, TABLE);
+        return SharedServer.rows(database, "TABLE kept").stream().map(Integer::valueOf).toList();
     }
 
     private static String setting(Database database, String name) throws SQLException {
-        try (Connection connection = database.connect(LIMIT);
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SHOW " + name)) {
-            row.next();
-            return row.getString(1);
-        }
+        return SharedServer.rows(database, "SHOW " + name).get(0);
     }
 }

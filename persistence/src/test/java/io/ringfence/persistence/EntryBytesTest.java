@@ -24,6 +24,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** An entry is encoded once, and has the same bytes everywhere. */
@@ -212,6 +214,41 @@ class EntryBytesTest {
                             .toByteArray();
             assertThat(EntryCodec.encode(entry)).isEqualTo(generated);
             assertThat(EntryCodec.decode(generated)).isEqualTo(entry);
+        }
+    }
+
+    @Test
+    void aPlainDecisionHasTheBytesOfTheGeneratedClasses() throws InvalidProtocolBufferException {
+        SplittableRandom chance = new SplittableRandom(1);
+        Supplier<Payload> payloads =
+                () -> Payload.utf8("x".repeat(chance.nextInt(1 << chance.nextInt(16))));
+        for (int i = 0; i < 500; i++) {
+            InSession session =
+                    new InSession(
+                            EntryId.of(2, 1 + chance.nextLong(1L << 60)),
+                            9 + i,
+                            1 + chance.nextInt(9));
+            Content.Decided decided =
+                    new Content.Decided(
+                            Stream.generate(payloads).limit(chance.nextInt(4)).toList(),
+                            payloads.get(),
+                            Optional.empty(),
+                            Optional.of(session).filter(any -> chance.nextBoolean()));
+            Entry entry = Entry.of(EntryId.of(3, 1 + i), 1 + i, decided);
+
+            byte[] direct = EntryCodec.encode(entry);
+
+            Proto.Entry parsed = Proto.Entry.parseFrom(direct);
+            assertThat(parsed.toByteArray()).isEqualTo(direct);
+            assertThat(EntryCodec.decode(direct)).isEqualTo(entry);
+            // An unknown field leaves the decoding to the generated classes.
+            assertThat(
+                            EntryCodec.decode(
+                                    parsed.toBuilder()
+                                            .setUnknownFields(Records.UNKNOWN)
+                                            .build()
+                                            .toByteArray()))
+                    .isEqualTo(entry);
         }
     }
 }

@@ -21,6 +21,7 @@ import akka.persistence.journal.Tagged;
 import akka.testkit.TestProbe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.persistence.journal.JournalInsert;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
@@ -78,12 +79,18 @@ class ReplicaJournalTest {
             "ALTER TABLE event_journal ADD CONSTRAINT synchronous"
                     + " CHECK (current_setting('synchronous_commit') = 'on')";
 
-    /** The server's timeouts are the defaults, and those of the driver are generous. */
-    private static final Config DEFAULT_LOCK_TIMEOUT =
+    private static final String OPTIONS =
+            "akka-persistence-jdbc.shared-databases.ringfence.db.properties.options";
+
+    /** The server's default timeouts, with a fifth of that for locks. */
+    private static final Config SHORT_LOCK_TIMEOUT =
             ConfigFactory.load(
-                    Timeouts.GENEROUS.withoutPath(
-                            "akka-persistence-jdbc.shared-databases.ringfence.db.properties"
-                                    + ".options"));
+                    Timeouts.GENEROUS.withValue(
+                            OPTIONS,
+                            ConfigValueFactory.fromAnyRef(
+                                    ConfigFactory.load()
+                                            .getString(OPTIONS)
+                                            .replace("lock_timeout=1000", "lock_timeout=200"))));
 
     private static Database database;
     private static ActorSystem system;
@@ -220,8 +227,8 @@ class ReplicaJournalTest {
 
     @Test
     void aLockedRowFailsOnlyItsOwnReplica() throws Exception {
-        ActorSystem withDefaultTimeouts =
-                ActorSystem.create("locks", Journal.configure(DEFAULT_LOCK_TIMEOUT, database));
+        ActorSystem impatient =
+                ActorSystem.create("locks", Journal.configure(SHORT_LOCK_TIMEOUT, database));
         try (Connection holder = database.connect(Duration.ofSeconds(60));
                 Statement statement = holder.createStatement()) {
             holder.setAutoCommit(false);
@@ -231,9 +238,9 @@ class ReplicaJournalTest {
             List<TestProbe> writers = new ArrayList<>();
             for (PersistentRepr event :
                     List.of(event(R1, 1, "x"), event(R1, 2, "x"), event(R2, 1, "x"))) {
-                TestProbe writer = new TestProbe(withDefaultTimeouts);
+                TestProbe writer = new TestProbe(impatient);
                 writers.add(writer);
-                write(withDefaultTimeouts, "ringfence.journal", List.of(event), writer);
+                write(impatient, "ringfence.journal", List.of(event), writer);
             }
             assertThat(writers)
                     .<Class<?>>extracting(writer -> answers(writer, 1).get(0).getClass())
@@ -242,8 +249,8 @@ class ReplicaJournalTest {
                             WriteMessageFailure.class,
                             WriteMessageSuccess.class);
         } finally {
-            withDefaultTimeouts.terminate();
-            withDefaultTimeouts.getWhenTerminated().toCompletableFuture().join();
+            impatient.terminate();
+            impatient.getWhenTerminated().toCompletableFuture().join();
         }
     }
 

@@ -120,7 +120,11 @@ public final class Samples {
                             1_700_000_000_001L,
                             987,
                             List.of(),
-                            Optional.of(new NamedMembers(MEMBERS, EntryId.of(3, 1)))),
+                            Optional.of(new NamedMembers(MEMBERS, EntryId.of(3, 1))),
+                            0,
+                            List.of(),
+                            0,
+                            0),
                     SNAPSHOT.chain(),
                     SNAPSHOT.state(),
                     SNAPSHOT.content(),
@@ -146,7 +150,10 @@ public final class Samples {
                             987,
                             List.of(),
                             Optional.of(new NamedMembers(MEMBERS, EntryId.of(3, 1))),
-                            2),
+                            2,
+                            List.of(),
+                            0,
+                            0),
                     SNAPSHOT.chain(),
                     SNAPSHOT.state(),
                     SNAPSHOT.content(),
@@ -165,7 +172,9 @@ public final class Samples {
                 p.readmissions(),
                 p.members(),
                 p.version(),
-                p.gaps());
+                p.gaps(),
+                0,
+                0);
     }
 
     /** One session with each kind of cached result, and one with none. */
@@ -257,7 +266,9 @@ public final class Samples {
                                 PREVIOUS,
                                 Optional.of(SNAPSHOT),
                                 COMMIT,
-                                Optional.of(FOUNDING)),
+                                Optional.of(FOUNDING),
+                                Optional.empty(),
+                                Optional.empty()),
                         new Message.InstallSnapshot(TERM, L1, STREAM, SNAPSHOT, R2),
                         new Message.Quarantine(TERM, L1, STREAM, "it differs from r1 and r3"),
                         new Message.HoldVote(TERM, L1, STREAM, ROUND, 1_000),
@@ -366,7 +377,13 @@ public final class Samples {
                         STREAM,
                         Index.of(45),
                         ROUND,
-                        new Report(List.of(), copy, false, Optional.empty(), true)));
+                        new Report(
+                                List.of(),
+                                copy,
+                                false,
+                                Optional.empty(),
+                                true,
+                                LogRoom.UNLIMITED)));
         all.put(
                 "InstallSnapshot-confirmed",
                 new Message.InstallSnapshot(TERM, L1, STREAM, SNAPSHOT, R2, true));
@@ -387,7 +404,9 @@ public final class Samples {
                                 List.of(),
                                 Optional.empty(),
                                 true,
-                                Optional.of("it needs a later release"))));
+                                Optional.of("it needs a later release"),
+                                false,
+                                LogRoom.UNLIMITED)));
         all.put(
                 "ProbeAnswer-members",
                 new Response.ProbeAnswer(
@@ -409,7 +428,8 @@ public final class Samples {
                         Optional.empty(),
                         COMMIT,
                         Optional.of(FOUNDING),
-                        Optional.of(MEMBERS)));
+                        Optional.of(MEMBERS),
+                        Optional.empty()));
         all.put(
                 "InstallSnapshot-members",
                 new Message.InstallSnapshot(TERM, L1, STREAM, CHANGED, R2));
@@ -452,6 +472,8 @@ public final class Samples {
                         EntryId.ZERO,
                         Optional.empty(),
                         Index.ZERO,
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
         return all;
     }
@@ -541,6 +563,8 @@ public final class Samples {
                 new Local.CloseSession(1, EntryId.of(7, 42)),
                 new Local.LeaseRead(2, 3, 4),
                 new Local.EndLease(),
+                new Local.Hold(),
+                new Local.Release(),
                 new Local.Read(2),
                 new MembershipMessage.ReplicasPresent(new TreeSet<>(List.of(R1))),
                 new MembershipMessage.LeaderNodeLost(R1),

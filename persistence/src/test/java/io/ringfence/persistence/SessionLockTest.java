@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class SessionLockTest {
-    @RegisterExtension static final SharedServer SERVER = new SharedServer();
+    @RegisterExtension static final SharedServer SERVER = new SharedServer().durable();
 
     private static final String GROUP = "g";
     private static final ReplicaId R1 = ReplicaId.of("r1");

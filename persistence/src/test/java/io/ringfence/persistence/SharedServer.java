@@ -24,6 +24,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** One embedded server for all tests of a JVM, which gives each test an empty database. */
 public final class SharedServer implements BeforeAllCallback, AfterEachCallback {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    /** Without autovacuum, which would write while a test counts what is written. */
+    private static final String SETTINGS = "ringfence.embedded-postgres.settings.autovacuum = off";
+
     private static final String EMPTY =
             """
             SELECT pg_terminate_backend(pid, 30000) FROM pg_stat_activity
@@ -60,22 +64,16 @@ public final class SharedServer implements BeforeAllCallback, AfterEachCallback 
         }
     }
 
-    private final String settings;
+    private String fsync = "off";
     private Instance instance;
     private int databasesInUse;
 
-    /** Without autovacuum, which would write while a test counts what is written. */
-    public SharedServer() {
-        this("ringfence.embedded-postgres.settings.autovacuum = off");
-    }
-
-    private SharedServer(String settings) {
-        this.settings = settings;
-    }
-
-    /** A server with production settings, for measurements. */
-    static SharedServer withDefaults() {
-        return new SharedServer("");
+    /**
+     * For tests of what checks {@code fsync}. No other test cuts the power, so none waits for it.
+     */
+    SharedServer durable() {
+        fsync = "on";
+        return this;
     }
 
     @Override
@@ -83,8 +81,9 @@ public final class SharedServer implements BeforeAllCallback, AfterEachCallback 
         instance =
                 context.getRoot()
                         .getStore(ExtensionContext.Namespace.create(SharedServer.class))
-                        .getOrComputeIfAbsent(settings, any -> new Instance(), Instance.class);
+                        .getOrComputeIfAbsent(SETTINGS, any -> new Instance(), Instance.class);
         ready();
+        reload("fsync", fsync);
     }
 
     @Override
@@ -98,7 +97,7 @@ public final class SharedServer implements BeforeAllCallback, AfterEachCallback 
     }
 
     void start() throws InterruptedException {
-        Config config = ConfigFactory.parseString(settings).withFallback(ConfigFactory.load());
+        Config config = ConfigFactory.parseString(SETTINGS).withFallback(ConfigFactory.load());
         instance.server = EmbeddedPostgres.start(instance.directory, config);
     }
 

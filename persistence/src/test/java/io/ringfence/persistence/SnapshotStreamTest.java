@@ -15,6 +15,7 @@ import io.ringfence.persistence.snapshot.RecordStream;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.persistence.snapshot.SnapshotRecords;
 import io.ringfence.persistence.snapshot.SnapshotWriter;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.Sessions;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -75,7 +76,8 @@ class SnapshotStreamTest {
                                 SnapshotWriter.write(
                                         store,
                                         NEW,
-                                        new SnapshotRecords(sessions, state.iterator()),
+                                        new SnapshotRecords(
+                                                sessions, PendingEffects.NONE, state.iterator()),
                                         HERE));
                 SnapshotReader.verify(store, with);
                 assertThat(SnapshotReader.of(store, with).sessions()).isEqualTo(sessions);
@@ -91,7 +93,10 @@ class SnapshotStreamTest {
     void theEncodingOfSessionsIsStable() {
         RecordChunker cutter =
                 new RecordChunker(
-                        new SnapshotRecords(Samples.sessions(), List.<byte[]>of().iterator()),
+                        new SnapshotRecords(
+                                Samples.sessions(),
+                                PendingEffects.NONE,
+                                List.<byte[]>of().iterator()),
                         ChunkFixture.CHUNK_BYTES);
         assertThat(HexFormat.of().formatHex(cutter.next().toByteArray()))
                 .isEqualTo(

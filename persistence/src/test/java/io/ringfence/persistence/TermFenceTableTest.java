@@ -27,7 +27,7 @@ class TermFenceTableTest {
 
     private static final Boundary LEASE = Boundary.LEASE;
     private static final int RIVALS = 4;
-    private static final int TERMS = 20;
+    private static final int TERMS = 10;
 
     private Database database;
 

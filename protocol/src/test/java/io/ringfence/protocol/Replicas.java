@@ -123,6 +123,7 @@ public final class Replicas {
                 Optional.of(incarnation(replica)),
                 Optional.of(FOUNDING),
                 Optional.of(incarnation(replica)),
+                EntryId.ZERO,
                 ReplicaState.Recovery.NONE,
                 Term.of(term),
                 vote,

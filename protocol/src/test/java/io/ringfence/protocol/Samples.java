@@ -89,7 +89,9 @@ public final class Samples {
                         id("1/2"),
                         Optional.of(SNAPSHOT),
                         Index.of(1),
-                        Optional.of(FOUNDING)),
+                        Optional.of(FOUNDING),
+                        Optional.empty(),
+                        Optional.empty()),
                 new Response.VoteTaken(r2, term, leader, L2),
                 new Response.Fenced(r2, term, leader, Boundary.APPLY, Term.of(4)),
                 new Response.Refused(
@@ -137,6 +139,8 @@ public final class Samples {
         messages.add(new Local.Read(2));
         messages.add(new Local.LeaseRead(3, 10, 20));
         messages.add(new Local.EndLease());
+        messages.add(new Local.Hold());
+        messages.add(new Local.Release());
         messages.add(new MembershipMessage.LeaderNodeLost(R3));
         messages.add(new MembershipMessage.LeaderResigned(L2));
         messages.add(new MembershipMessage.ReplicasPresent(new TreeSet<>(List.of(R1, R2))));

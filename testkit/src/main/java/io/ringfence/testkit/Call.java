@@ -37,10 +37,10 @@ record Call(Codec<?, ?> codec, LogEntry at, Object command) {
                 .flatMap(reply -> reply);
     }
 
-    <S, E> Optional<S> fold(EventSourced<S, ?, E, ?> rules, S before, List<E> events) {
+    <S, E> Optional<S> fold(EventSourced<S, ?, E, ?> machine, S before, List<E> events) {
         Optional<S> state = Optional.of(before);
         for (E event : events) {
-            state = state.flatMap(current -> result("apply", () -> rules.apply(current, event)));
+            state = state.flatMap(current -> result("apply", () -> machine.apply(current, event)));
         }
         return state;
     }

@@ -1,6 +1,8 @@
 package io.ringfence.testkit;
 
 import io.ringfence.api.StateMachine;
+import java.util.Collection;
+import java.util.List;
 
 /** The checks for one state machine, event-sourced or not. */
 interface CheckSuite<C> {
@@ -9,6 +11,11 @@ interface CheckSuite<C> {
 
     /** Checks the simulation run with that seed. */
     void check(long seed);
+
+    /** The events of all runs so far. */
+    default Collection<?> events() {
+        return List.of();
+    }
 
     /** Compares the results of all runs so far with those in other JVMs. */
     void checkJvms();

@@ -10,16 +10,21 @@ import java.util.List;
  * Turns generated commands into log entries.
  *
  * @param version the latest state machine version
+ * @param empty the state that commands are generated for, until their own is known
  */
-record ClientLog<C>(Generators<C> clients, Codec<C, ?> codec, int version) {
+record ClientLog<C>(Generators<C> clients, Codec<C, ?> codec, int version, Object empty) {
     private static final int HISTORY_ENTRIES = 100;
     private static final int HISTORY_STEP_EVERY = 13;
     private static final long HISTORY_START_MILLIS = 1_767_225_600_000L;
 
     /** The entry for the command with that number, together with its query. */
     LogEntry entry(long seed, long number, Context context) {
+        return entry(empty, seed, number, context);
+    }
+
+    LogEntry entry(Object state, long seed, long number, Context context) {
         try {
-            byte[] command = codec.encodeCommand(clients.command(seed, number));
+            byte[] command = codec.encodeCommand(clients.command(state, seed, number));
             byte[] query =
                     clients.query(seed, number).map(codec::encodeCommand).orElse(LogEntry.NO_BYTES);
             return new LogEntry(seed, number, context, command, query);

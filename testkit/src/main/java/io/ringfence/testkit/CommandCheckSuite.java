@@ -1,7 +1,12 @@
 package io.ringfence.testkit;
 
+import io.ringfence.api.Applied;
 import io.ringfence.api.StateMachine;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** The checks for a state machine whose log contains commands. */
 final class CommandCheckSuite<S, C, R> implements CheckSuite<C> {
@@ -9,12 +14,42 @@ final class CommandCheckSuite<S, C, R> implements CheckSuite<C> {
     private final ClientLog<C> commands;
     private final LogsCheck<S, C, R> logs;
 
+    /** The state before each entry, if the generator uses it. */
+    private final Map<LogEntry, S> states = new HashMap<>();
+
     CommandCheckSuite(MachineSource<S, C, R> source, Generators<C> clients) {
         this.machine = source.machine();
-        this.commands = new ClientLog<>(clients, machine.codec(), machine.version());
+        this.commands =
+                new ClientLog<>(clients, machine.codec(), machine.version(), machine.empty());
         this.logs =
                 new LogsCheck<>(
-                        new Subject<>(source, at -> clients.command(at.seed(), at.number())));
+                        new Subject<>(
+                                source,
+                                at -> clients.command(states.get(at), at.seed(), at.number())));
+    }
+
+    /** Generates each command again, for the state that it is applied to. */
+    private S regenerate(S before, List<LogEntry> entries, List<LogEntry> replacements) {
+        MachineReplica<S, C, R> replica = new MachineReplica<>(machine, before);
+        for (LogEntry each : entries) {
+            LogEntry entry =
+                    commands.entry(replica.state(), each.seed(), each.number(), each.context());
+            states.put(entry, replica.state());
+            replacements.add(entry);
+            C command = machine.codec().decodeCommand(entry.command().clone());
+            new Call(machine.codec(), entry, command)
+                    .applyCommand(() -> machine.apply(replica.state(), entry.context(), command))
+                    .map(Applied::state)
+                    .ifPresent(replica::setState);
+        }
+        return replica.state();
+    }
+
+    private List<LogEntry> history() {
+        if (!commands.clients().usesState()) return commands.history();
+        List<LogEntry> entries = new ArrayList<>();
+        regenerate(machine.empty(), commands.history(), entries);
+        return entries;
     }
 
     @Override
@@ -24,7 +59,11 @@ final class CommandCheckSuite<S, C, R> implements CheckSuite<C> {
 
     @Override
     public void check(long seed) {
-        logs.check(Scenario.of(seed, commands));
+        Scenario scenario = Scenario.of(seed, commands);
+        logs.check(
+                commands.clients().usesState()
+                        ? scenario.rewritten(machine::empty, this::regenerate)
+                        : scenario);
     }
 
     @Override
@@ -45,6 +84,6 @@ final class CommandCheckSuite<S, C, R> implements CheckSuite<C> {
         }
         Path path = folder.file(type, newest);
         new History<>(machine, new HistoryFile(path, newest, HistoryKind.COMMANDS))
-                .check(commands.history(), folder.mayWrite());
+                .check(history(), folder.mayWrite());
     }
 }

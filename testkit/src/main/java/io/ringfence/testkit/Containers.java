@@ -1,5 +1,6 @@
 package io.ringfence.testkit;
 
+import io.ringfence.api.HashTrieMap;
 import java.lang.reflect.Array;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -61,6 +62,7 @@ final class Containers {
                         () -> new LinkedHashMap<>(entries),
                         () -> new TreeMap<>(entries),
                         () -> OrderedPMap.from(entries),
+                        () -> HashTrieMap.from(entries),
                         () -> TreePMap.fromSortedMap(new TreeMap<>(entries))));
     }
 

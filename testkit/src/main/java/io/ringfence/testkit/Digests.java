@@ -2,6 +2,7 @@ package io.ringfence.testkit;
 
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.internal.codec.JsonSnapshots;
+import io.ringfence.api.internal.codec.MappedSnapshots;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,12 +18,23 @@ final class Digests {
     /** The snapshot records of the state, at that state machine version. */
     static <S> List<byte[]> records(SnapshotCodec<S> codec, S state, int version) {
         List<byte[]> records = new ArrayList<>();
-        Iterator<byte[]> encoded =
-                codec instanceof JsonSnapshots<S> json
-                        ? json.encodeSmall(state, version)
-                        : codec.encode(state, version);
+        Iterator<byte[]> encoded = encode(codec, state, version);
         while (encoded.hasNext()) records.add(encoded.next().clone());
         return records;
+    }
+
+    /** The default JSON would otherwise start a thread for each of many thousand small states. */
+    private static <S> Iterator<byte[]> encode(SnapshotCodec<S> codec, S state, int version) {
+        if (codec instanceof MappedSnapshots<S, ?> mapped) {
+            return encodePart(mapped, state, version);
+        }
+        if (codec instanceof JsonSnapshots<S> json) return json.encodeSmall(state, version);
+        return codec.encode(state, version);
+    }
+
+    private static <S, T> Iterator<byte[]> encodePart(
+            MappedSnapshots<S, T> codec, S state, int version) {
+        return encode(codec.codec(), codec.stored().apply(state), version);
     }
 
     /** SHA-256 in hexadecimal. It includes the lengths, so record boundaries matter. */

@@ -10,7 +10,7 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
 
 /** An event-sourced state machine as a follower runs it: it only applies events. */
-record EventMachine<S, E>(EventSourced<S, ?, E, ?> rules) implements StateMachine<S, E, String> {
+record EventMachine<S, E>(EventSourced<S, ?, E, ?> machine) implements StateMachine<S, E, String> {
     private static final String APPLIED = "applied";
 
     static <S, C, E, R> MachineSource<S, E, String> source(EventSourcedSource<S, C, E, R> source) {
@@ -19,31 +19,31 @@ record EventMachine<S, E>(EventSourced<S, ?, E, ?> rules) implements StateMachin
 
     @Override
     public S empty() {
-        return rules.empty();
+        return machine.empty();
     }
 
     @Override
     public Applied<S, String> apply(S state, Context context, E event) {
-        return new Applied<>(rules.apply(state, event), APPLIED);
+        return new Applied<>(machine.apply(state, event), APPLIED);
     }
 
     @Override
     public int version() {
-        return rules.version();
+        return machine.version();
     }
 
     @Override
     public Codec<E, String> codec() {
-        return new Events<>(rules.events());
+        return new Events<>(machine.events());
     }
 
     Codec<E, String> codec(int format) {
-        return new Events<>(DataFormat.in(format, rules.events()));
+        return new Events<>(DataFormat.in(format, machine.events()));
     }
 
     @Override
     public SnapshotCodec<S> snapshots() {
-        return rules.snapshots();
+        return machine.snapshots();
     }
 
     /** Events have no replies. */

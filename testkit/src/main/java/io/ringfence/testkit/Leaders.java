@@ -8,13 +8,10 @@ import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.DecisionEffects;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.PendingEffects;
-import io.ringfence.protocol.simulation.SimulatedGroup.Apply;
-import io.ringfence.protocol.simulation.SimulatedGroup.Step;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +31,7 @@ final class Leaders<S, C, E, R> {
     /** The limit before each command. A periodic timer would otherwise flood the log in a jump. */
     private static final int FIRINGS_MAX = 16;
 
-    private final EventSourced<S, C, E, R> rules;
+    private final EventSourced<S, C, E, R> machine;
     private final Codec<C, R> codec;
     private final Generators<C> clients;
     private final Map<LogEntry, E> decided = new HashMap<>();
@@ -42,8 +39,8 @@ final class Leaders<S, C, E, R> {
     private final EntryCheck<S, E, String> states;
 
     Leaders(EventSourcedSource<S, C, E, R> source, Generators<C> clients) {
-        this.rules = source.machine();
-        this.codec = rules.codec();
+        this.machine = source.machine();
+        this.codec = machine.codec();
         this.clients = clients;
         this.replicas = new Subject<>(EventMachine.source(source), decided::get);
         this.states = new EntryCheck<>(replicas);
@@ -67,20 +64,12 @@ final class Leaders<S, C, E, R> {
 
     /** Returns the scenario with each command replaced by its events. */
     Scenario decide(Scenario input) {
-        Map<EntryId, List<LogEntry>> events = new HashMap<>();
-        Map<EntryId, Speculative<S>> after = new HashMap<>();
-        Map<ReplicaId, EntryId> applied = new HashMap<>();
-        for (Step step : input.steps()) {
-            EntryId last = applied.put(step.replica(), step.at());
-            if (!(step instanceof Apply) || after.containsKey(step.at())) continue;
-            Speculative<S> before =
-                    step.at().index().value() == 1 ? start(rules.empty()) : after.get(last);
-            List<LogEntry> commands = input.entries().getOrDefault(step.at(), List.of());
-            List<LogEntry> log = new ArrayList<>();
-            after.put(step.at(), decide(before, commands, log));
-            events.put(step.at(), log);
-        }
-        return input.with(events);
+        return input.<Speculative<S>>rewritten(() -> start(machine.empty()), this::decide);
+    }
+
+    /** The events of all runs so far. */
+    Collection<E> events() {
+        return decided.values();
     }
 
     /** Returns the state after these commands, and appends one entry per event to the log. */
@@ -123,7 +112,7 @@ final class Leaders<S, C, E, R> {
             String key = ahead.timers().timers().first().key();
             EntryCheck.Given<S> given = states.given(state, input);
             Decision<E, R> decision =
-                    Call.onTimer(input, key, () -> rules.onTimer(state, context, key));
+                    Call.onTimer(input, key, () -> machine.onTimer(state, context, key));
             states.requireUnchanged(given, Property.DECIDING_CHANGES_NOTHING);
             List<LogEntry> entries = decision.events().stream().map(e -> entry(input, e)).toList();
             S after = Call.onTimer(input, key, () -> fold(state, entries));
@@ -141,7 +130,7 @@ final class Leaders<S, C, E, R> {
     private S fold(S before, List<LogEntry> entries) {
         S state = before;
         for (LogEntry entry : entries) {
-            state = requireNonNull(rules.apply(state, decided.get(entry)), "apply returned null");
+            state = requireNonNull(machine.apply(state, decided.get(entry)), "apply returned null");
         }
         return state;
     }
@@ -156,21 +145,21 @@ final class Leaders<S, C, E, R> {
 
     private Speculative<S> decide(Speculative<S> ahead, LogEntry input, List<LogEntry> log) {
         S state = ahead.state();
-        C original = clients.command(input.seed(), input.number());
+        C original = clients.command(state, input.seed(), input.number());
         C command = RoundTrip.ofCommands(codec).require(input, original);
         EntryCheck.Given<S> given = states.given(state, input);
         checkQuery(given);
 
         Call call = new Call(codec, input, command);
         Optional<Decision<E, R>> decision =
-                call.decide(() -> rules.decide(state, context(ahead, input), command));
+                call.decide(() -> machine.decide(state, context(ahead, input), command));
         states.requireUnchanged(given, Property.DECIDING_CHANGES_NOTHING);
         if (decision.isEmpty()) return ahead;
         R reply = decision.get().reply();
         if (reply != null) RoundTrip.ofReplies(codec).require(input, reply);
         List<LogEntry> entries =
                 decision.get().events().stream().map(e -> entry(input, e)).toList();
-        Optional<S> after = call.fold(rules, state, entries.stream().map(decided::get).toList());
+        Optional<S> after = call.fold(machine, state, entries.stream().map(decided::get).toList());
         states.requireUnchanged(
                 given,
                 after.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
@@ -186,7 +175,7 @@ final class Leaders<S, C, E, R> {
         C query = codec.decodeCommand(input.query().clone());
         Optional<R> answer =
                 new Call(codec, input, query)
-                        .query(() -> rules.query(given.state(), input.context(), query));
+                        .query(() -> machine.query(given.state(), input.context(), query));
         states.requireUnchanged(given, Property.QUERIES_CHANGE_NOTHING);
         answer.ifPresent(reply -> RoundTrip.ofReplies(codec).require(input, reply));
     }
@@ -195,7 +184,7 @@ final class Leaders<S, C, E, R> {
     private LogEntry entry(LogEntry input, E event) {
         // Applying an event has no access to the time.
         Context context = new Context(input.context().entryId(), 0, input.context().version());
-        RoundTrip<E, byte[]> events = RoundTrip.ofEvents(rules.events());
+        RoundTrip<E, byte[]> events = RoundTrip.ofEvents(machine.events());
         byte[] bytes = events.encode(input, event);
         LogEntry entry =
                 new LogEntry(input.seed(), input.number(), context, bytes, LogEntry.NO_BYTES);

@@ -4,6 +4,7 @@ import io.ringfence.api.internal.TypeCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -75,11 +76,16 @@ public final class MachineCheck<S, C, R> {
     private final int seeds;
     private final Optional<HistoryFolder> history;
 
+    /** The kinds that need not be reached; empty if a gap is only reported. */
+    private final Optional<List<Class<?>>> exempt;
+
     private MachineCheck(
             Function<Generators<C>, CheckSuite<C>> machine,
             Generators<C> clients,
             int seeds,
-            Optional<HistoryFolder> history) {
+            Optional<HistoryFolder> history,
+            Optional<List<Class<?>>> exempt) {
+        this.exempt = exempt;
         this.machine = machine;
         this.clients = clients;
         this.seeds = seeds;
@@ -117,6 +123,7 @@ public final class MachineCheck<S, C, R> {
                         machine,
                         new Generators<>(commands, Optional.empty()),
                         DEFAULT_SEEDS,
+                        Optional.empty(),
                         Optional.empty());
     }
 
@@ -128,6 +135,23 @@ public final class MachineCheck<S, C, R> {
          * must be deterministic: the same random numbers must give an equal command.
          */
         MachineCheck<S, C, R> commands(Function<RandomGenerator, C> commands);
+
+        /**
+         * Sets a generator that also gets the state that its command is applied to. It can so name
+         * what exists, such as a job and the token of its lease. It must be deterministic, must
+         * also work with the empty state, and must not change the state.
+         */
+        @SuppressWarnings("unchecked") // the check passes states of this state machine
+        default MachineCheck<S, C, R> commands(BiFunction<S, RandomGenerator, C> commands) {
+            Generators<C> generators =
+                    new Generators<>(
+                            (state, random) -> commands.apply((S) state, random),
+                            true,
+                            Optional.empty());
+            MachineCheck<S, C, R> plain = commands(random -> null);
+            return new MachineCheck<>(
+                    plain.machine, generators, plain.seeds, plain.history, plain.exempt);
+        }
     }
 
     /**
@@ -138,14 +162,25 @@ public final class MachineCheck<S, C, R> {
     public MachineCheck<S, C, R> queries(Function<RandomGenerator, C> queries) {
         return new MachineCheck<>(
                 machine,
-                new Generators<>(clients.commands(), Optional.of(queries)),
+                new Generators<>(clients.commands(), clients.usesState(), Optional.of(queries)),
                 seeds,
-                history);
+                history,
+                exempt);
     }
 
     /** Returns a check with this many simulation runs. The default is 10. */
     public MachineCheck<S, C, R> seeds(int count) {
-        return new MachineCheck<>(machine, clients, count, history);
+        return new MachineCheck<>(machine, clients, count, history, exempt);
+    }
+
+    /**
+     * Returns a check that fails unless it reaches each kind of command and event. Otherwise the
+     * check only prints the missing kinds to the standard error stream.
+     *
+     * @param except kinds that need not be reached, such as events that only earlier releases wrote
+     */
+    public MachineCheck<S, C, R> requireAllKinds(Class<?>... except) {
+        return new MachineCheck<>(machine, clients, seeds, history, Optional.of(List.of(except)));
     }
 
     /**
@@ -175,7 +210,7 @@ public final class MachineCheck<S, C, R> {
     }
 
     MachineCheck<S, C, R> history(HistoryFolder folder) {
-        return new MachineCheck<>(machine, clients, seeds, Optional.of(folder));
+        return new MachineCheck<>(machine, clients, seeds, Optional.of(folder), exempt);
     }
 
     /**
@@ -200,14 +235,25 @@ public final class MachineCheck<S, C, R> {
         long only = Long.getLong(SEED, 0);
         long last = only > 0 ? only : Long.getLong(SEEDS, seeds);
         long first = only > 0 ? only : 1;
-        CheckSuite<C> suite = machine.apply(clients);
+        Coverage coverage = new Coverage();
+        CheckSuite<C> suite = machine.apply(clients.reportingTo(coverage));
         List<String> problems = TypeCheck.problems(suite.machine());
         if (!problems.isEmpty()) throw Violation.ofTypes(problems);
         for (long seed = first; seed <= last; seed++) suite.check(seed);
         for (long seed = first; seed <= last; seed++) {
             Watchdog.DEFAULT.run(new VariedCheck<>(suite.machine(), clients, seed));
         }
+        // One seed is a replay, and need not reach everything.
+        if (only == 0) report(coverage, suite);
         suite.checkJvms();
         history.ifPresent(suite::checkHistory);
+    }
+
+    private void report(Coverage coverage, CheckSuite<C> suite) {
+        suite.events().forEach(coverage::event);
+        Optional<String> gaps = coverage.gaps(suite.machine(), exempt.orElse(List.of()));
+        if (gaps.isEmpty()) return;
+        if (exempt.isPresent()) throw new AssertionError(gaps.get());
+        System.err.println("MachineCheck: " + gaps.get());
     }
 }

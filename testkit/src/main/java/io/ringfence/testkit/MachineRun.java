@@ -3,12 +3,15 @@ package io.ringfence.testkit;
 import io.ringfence.api.Context;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
@@ -34,7 +37,8 @@ import java.util.function.UnaryOperator;
  *
  * <p>Commands, events and replies pass through their codecs, and timers fire in the same order as
  * in a group. The clock only moves in {@link #advance} and {@link #stepClock}. An exception from
- * the state machine, including {@code onTimer}, propagates to the caller and changes nothing. Not
+ * the state machine, including {@code onTimer}, propagates to the caller and changes nothing. So
+ * does an {@link IllegalStateException} if the state machine changes its state in place. Not
  * thread-safe.
  */
 public final class MachineRun<S, C, E, R> {
@@ -42,6 +46,7 @@ public final class MachineRun<S, C, E, R> {
     public static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
     private final EventSourcedMachine<S, C, E, R> machine;
+    private final MutationGuard guard;
     private final List<E> events = new ArrayList<>();
     private final Map<String, List<E>> published = new HashMap<>();
     private S state;
@@ -51,11 +56,12 @@ public final class MachineRun<S, C, E, R> {
     private long index;
     private int version;
 
-    private MachineRun(EventSourced<S, C, E, R> rules, Instant start) {
-        this.machine = new EventSourcedMachine<>(rules);
-        this.state = rules.empty();
+    private MachineRun(EventSourced<S, C, E, R> definition, Instant start) {
+        this.machine = new EventSourcedMachine<>(definition);
+        this.guard = machine.guard(false);
+        this.state = definition.empty();
         this.nowMillis = start.toEpochMilli();
-        this.version = rules.version();
+        this.version = definition.version();
     }
 
     public static <S, C, E, R> MachineRun<S, C, E, R> of(EventSourced<S, C, E, R> machine) {
@@ -79,14 +85,20 @@ public final class MachineRun<S, C, E, R> {
 
     /** Fires the timers that are due, decides on the command, and returns its reply. */
     public R submit(C command) {
-        Payload reply = decide(command, UnaryOperator.identity());
+        return submit(command, Map.of());
+    }
+
+    /** Like {@link #submit(Object)}, with metadata for the {@link Context} and the outboxes. */
+    public R submit(C command, Map<String, String> metadata) {
+        Payload reply = decide(command, Metadata.of(metadata), UnaryOperator.identity());
         return machine.codec().decodeReply(reply.toByteArray());
     }
 
-    private Payload decide(C command, UnaryOperator<EntryEffects> more) {
+    private Payload decide(C command, Metadata metadata, UnaryOperator<EntryEffects> more) {
         fireUntil(nowMillis);
-        EventSourcedMachine.Decided<S> decided = machine.decide(state, next(), readBack(command));
-        append(decided, more.apply(decided.effects()));
+        EncodedDecision<S> decided =
+                machine.decide(state, next(metadata), readBack(command), guard);
+        append(decided, more.apply(decided.effects()), metadata);
         return decided.reply();
     }
 
@@ -96,7 +108,7 @@ public final class MachineRun<S, C, E, R> {
 
     public R query(C query) {
         EntryId last = index == 0 ? EntryId.ZERO : EntryId.of(1, index);
-        return machine.rules().query(state, context(last), readBack(query));
+        return machine.definition().query(state, context(last, Metadata.NONE), readBack(query));
     }
 
     /** Advances the clock, fires each timer at its own time, and returns the timers' events. */
@@ -130,24 +142,26 @@ public final class MachineRun<S, C, E, R> {
         while (!effects.timers().isEmpty() && effects.nextTimerMillis() <= endMillis) {
             ScheduledTimer timer = effects.timers().first();
             nowMillis = Math.max(nowMillis, timer.atMillis());
-            EventSourcedMachine.Decided<S> decided = machine.onTimer(state, next(), timer.key());
-            append(decided, decided.effects().firing(timer.key(), nowMillis));
+            EncodedDecision<S> decided =
+                    machine.onTimer(state, next(Metadata.NONE), timer.key(), guard);
+            append(decided, decided.effects().firing(timer.key(), nowMillis), Metadata.NONE);
         }
     }
 
-    private Context next() {
-        return context(EntryId.of(1, index + 1));
+    private Context next(Metadata metadata) {
+        return context(EntryId.of(1, index + 1), metadata);
     }
 
-    private Context context(EntryId at) {
-        return new Context(at, nowMillis, version, steadyMillis());
+    private Context context(EntryId at, Metadata metadata) {
+        return new Context(at, nowMillis, version, steadyMillis(), metadata.values());
     }
 
-    private void append(EventSourcedMachine.Decided<S> decided, EntryEffects result) {
+    private void append(EncodedDecision<S> decided, EntryEffects result, Metadata metadata) {
         List<E> fresh = machine.decode(decided.events());
         index++;
         state = decided.after();
-        effects = effects.after(EntryId.of(1, index), nowMillis, decided.events(), result);
+        effects =
+                effects.after(EntryId.of(1, index), nowMillis, decided.events(), result, metadata);
         events.addAll(fresh);
         for (String outbox : result.outboxes()) {
             published.computeIfAbsent(outbox, name -> new ArrayList<>()).addAll(fresh);
@@ -156,7 +170,8 @@ public final class MachineRun<S, C, E, R> {
 
     /**
      * Hands the events that wait in an outbox to its handler, and decides on the commands that the
-     * handler returns. If either throws, that event and the later ones stay in the outbox.
+     * handler returns. If either throws, that event and the later ones stay in the outbox, whatever
+     * the handler's policy is.
      *
      * @throws Exception what the handler throws
      */
@@ -168,13 +183,16 @@ public final class MachineRun<S, C, E, R> {
                             each.id().entry(),
                             each.id().position(),
                             Instant.ofEpochMilli(each.stampMillis()),
-                            event);
+                            event,
+                            "",
+                            each.metadata().values());
             Acknowledgement done = new Acknowledgement(outbox.name(), each.id());
             Optional<C> command = Optional.empty();
             if (outbox instanceof Outbox.Each<E, C> target) command = target.handler().handle(next);
             else ((Outbox.Batches<E, C>) outbox).handler().handle("test", List.of(next));
-            if (command.isPresent()) decide(command.get(), result -> result.acknowledging(done));
-            else {
+            if (command.isPresent()) {
+                decide(command.get(), each.metadata(), result -> result.acknowledging(done));
+            } else {
                 effects =
                         effects.after(
                                 each.id().entry(),

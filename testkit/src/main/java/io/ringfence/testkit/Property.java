@@ -27,7 +27,8 @@ enum Property {
             "a query leaves the state as it was", "use a command to change the state"),
     REPEATABLE(
             "the same command on the same state gives the same result",
-            "does it draw a random number, or depend on the order of a HashMap or HashSet?"),
+            "does it read a clock, draw a random number, or depend on the order of a HashMap or"
+                    + " HashSet?"),
     CLOCKLESS(
             "the same commands give the same results later",
             "does it read a clock? The time is context.timeMillis()"),

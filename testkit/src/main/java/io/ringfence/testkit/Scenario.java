@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * One simulation run, as steps for the state machines of its replicas. The simulator's logs are
@@ -43,8 +44,27 @@ record Scenario(
         return new Scenario(seed, steps, entries, log(steps, entries));
     }
 
-    /** Returns this scenario with other entries. */
-    Scenario with(Map<EntryId, List<LogEntry>> others) {
+    /** Replaces the entries of one step, and returns the state after them. */
+    interface Rewriting<T> {
+        T rewrite(T before, List<LogEntry> entries, List<LogEntry> replacements);
+    }
+
+    /** Returns this scenario with other entries, each made in the state after those before it. */
+    <T> Scenario rewritten(Supplier<T> start, Rewriting<T> rewriting) {
+        Map<EntryId, List<LogEntry>> others = new HashMap<>();
+        Map<EntryId, T> after = new HashMap<>();
+        Map<ReplicaId, EntryId> applied = new HashMap<>();
+        for (Step step : steps) {
+            EntryId last = applied.put(step.replica(), step.at());
+            if (!(step instanceof Apply) || after.containsKey(step.at())) continue;
+            T before = step.at().index().value() == 1 ? start.get() : after.get(last);
+            List<LogEntry> replacements = new ArrayList<>();
+            after.put(
+                    step.at(),
+                    rewriting.rewrite(
+                            before, entries.getOrDefault(step.at(), List.of()), replacements));
+            others.put(step.at(), replacements);
+        }
         return new Scenario(seed, steps, others, log(steps, others));
     }
 

@@ -71,15 +71,15 @@ final class Steps<S, C, R> {
 
     private R runQuery(S state, LogEntry at, C query) {
         return machine instanceof EventSourcedMachine<S, C, ?, R> sourced
-                ? sourced.rules().query(state, at.context(), query)
+                ? sourced.definition().query(state, at.context(), query)
                 : machine.query(state, query);
     }
 
     private <E> Replicas<S> decide(
             EventSourcedMachine<S, C, E, R> sourced, Replicas<S> before, Call call, C command) {
-        EventSourced<S, C, E, R> rules = sourced.rules();
+        EventSourced<S, C, E, R> definition = sourced.definition();
         Optional<Decision<E, R>> decision =
-                call.decide(() -> rules.decide(before.live, call.at().context(), command));
+                call.decide(() -> definition.decide(before.live, call.at().context(), command));
         requireUnchanged(before, call, Property.DECIDING_CHANGES_NOTHING);
         if (decision.isEmpty()) return before;
         List<E> events = new ArrayList<>();
@@ -95,7 +95,7 @@ final class Steps<S, C, R> {
             return replicate(
                     before,
                     call,
-                    state -> call.fold(rules, state, events).map(s -> new Applied<>(s, null)));
+                    state -> call.fold(definition, state, events).map(s -> new Applied<>(s, null)));
         } catch (Violation e) {
             throw e.ofEvents();
         }

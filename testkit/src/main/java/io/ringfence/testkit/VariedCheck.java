@@ -1,13 +1,8 @@
 package io.ringfence.testkit;
 
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
-import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
-import io.ringfence.api.EventSourced;
-import io.ringfence.api.JsonCodec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.testkit.Steps.Replicas;
 import java.util.ArrayList;
@@ -54,7 +49,7 @@ final class VariedCheck<S, C, R> {
         this.seed = seed;
         this.random = new Random(seed);
         this.steps = new Steps<>(machine);
-        this.commandType = commandType(machine);
+        this.commandType = DeclaredTypes.commands(machine);
         this.progress = new Progress(entry(), "generated commands");
     }
 
@@ -71,14 +66,23 @@ final class VariedCheck<S, C, R> {
     }
 
     private void check() {
-        List<C> commands = numbers().mapToObj(n -> clients.command(seed, n)).toList();
+        Replicas<S> empty = steps.empty(next());
+        Replicas<S> state = empty;
+        List<C> commands = new ArrayList<>();
+        for (long number = 1; number <= GENERATED_COMMANDS; number++) {
+            C command = clients.command(state.live(), seed, number);
+            commands.add(command);
+            state = steps.submit(state, next(), command);
+        }
+        if (clients.usesState()) {
+            // The variants start from this state, which may have outdated the earlier commands.
+            S last = state.live();
+            commands.addAll(0, numbers().mapToObj(n -> clients.command(last, seed, n)).toList());
+        }
         List<C> queries = numbers().boxed().flatMap(n -> clients.query(seed, n).stream()).toList();
         List<C> generated = new ArrayList<>(commands);
         generated.addAll(queries);
         Samples samples = new Samples(generated);
-        Replicas<S> empty = steps.empty(next());
-        Replicas<S> state = submitAll(empty, commands);
-
         List<C> kinds = new ArrayList<>(commands);
         for (Object sample : samples.ofEachSubtype(commandType)) kinds.add(cast(sample));
         kinds = oneOfEachKind(kinds);
@@ -181,25 +185,5 @@ final class VariedCheck<S, C, R> {
     @SuppressWarnings("unchecked") // variants and samples are created for the type of the commands
     private C cast(Object command) {
         return (C) command;
-    }
-
-    /** As the state machine or its codec declares it; {@code Object} if neither does. */
-    private static JavaType commandType(StateMachine<?, ?, ?> machine) {
-        JavaType declared =
-                machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
-                        ? typeArgument(sourced.rules(), EventSourced.class, 1)
-                        : typeArgument(machine, StateMachine.class, 1);
-        if (!declared.isJavaLangObject()) return declared;
-        if (machine.codec() instanceof JsonCodec<?, ?> json) {
-            return TypeFactory.defaultInstance().constructType(json.commands());
-        }
-        return typeArgument(machine.codec(), Codec.class, 0);
-    }
-
-    private static JavaType typeArgument(Object instance, Class<?> generic, int position) {
-        return TypeFactory.defaultInstance()
-                .constructType(instance.getClass())
-                .findSuperType(generic)
-                .containedTypeOrUnknown(position);
     }
 }

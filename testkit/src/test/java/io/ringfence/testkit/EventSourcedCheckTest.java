@@ -13,16 +13,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Event-sourced state machines with one bug each. */
 class EventSourcedCheckTest {
-    @Test
-    void decideMayReadAClock() {
-        MachineCheck.of(Stock::new).commands(Stock::any).queries(Stock::any).seeds(1).run();
-    }
-
     /** Uses one simulation run, because entry ids repeat across runs. */
     @Test
-    @Tag("ci")
-    void eachCommandIsDecidedOnce() {
-        MachineCheck.of(WrongStocks.DecidesOnce::new).commands(Stock::any).seeds(1).run();
+    void eachCommandIsDecidedOnceAndMayReadAClock() {
+        MachineCheck.of(WrongStocks.DecidesOnce::new)
+                .commands(Stock::any)
+                .queries(Stock::any)
+                .seeds(1)
+                .run();
     }
 
     static Stream<Arguments> wrong() {
@@ -60,7 +58,7 @@ class EventSourcedCheckTest {
     @Test
     @Tag("ci")
     void aDependencyOnTheJvmIsNamed() {
-        theViolatedPropertyIsNamed(WrongStocks.KnowsItsLocale::new, Property.JVMS_AGREE);
+        theViolatedPropertyIsNamed(WrongStocks.FollowsSetOf::new, Property.JVMS_AGREE);
     }
 
     private static Arguments found(

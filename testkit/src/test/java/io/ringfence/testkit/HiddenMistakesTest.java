@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Mistakes in types and rules are found although the generator only ever adds tea. */
+/** Mistakes in types and logic are found although the generator only ever adds tea. */
 @Tag("ci")
 class HiddenMistakesTest {
     sealed interface Command {}
@@ -195,7 +195,8 @@ class HiddenMistakesTest {
         return new SnapshotCodec<>() {
             @Override
             public Iterator<byte[]> encode(State state) {
-                return json.encode(new State(new TreeMap<>(Map.copyOf(state.pieces)), state.first));
+                State inOrder = new State(new TreeMap<>(Map.copyOf(state.pieces)), state.first);
+                return Digests.records(json, inOrder, 1).iterator();
             }
 
             @Override
@@ -369,7 +370,7 @@ class HiddenMistakesTest {
 
     @Test
     void aNullKeyIsNoMistakeWithTheDefaultJson() {
-        check(KeepsNullItems::new);
+        Watchdog.DEFAULT.run(varied(new KeepsNullItems()));
     }
 
     static final class SortsNullItems extends KeepsNullItems {
@@ -414,13 +415,16 @@ class HiddenMistakesTest {
 
     @Test
     void aCommandThatNeverFinishesIsFound() {
-        Generators<Command> clients =
-                new Generators<>(random -> new Add("tea", 1), Optional.empty());
-        var check =
-                new VariedCheck<>(new EventSourcedMachine<>(new LoopsOnAnEmptyItem()), clients, 1);
-        assertThatThrownBy(() -> new Watchdog(Duration.ofSeconds(2)).run(check))
+        var check = varied(new LoopsOnAnEmptyItem());
+        assertThatThrownBy(() -> new Watchdog(Duration.ofSeconds(1)).run(check))
                 .hasMessageStartingWith(Property.COMMANDS_FINISH + "\n")
                 .hasMessageContaining("Remove.item = ");
+    }
+
+    /** Only the varied commands, without a simulation and other JVMs. */
+    private static VariedCheck<State, Command, Integer> varied(Shop shop) {
+        var clients = new Generators<Command>(random -> new Add("tea", 1), Optional.empty());
+        return new VariedCheck<>(new EventSourcedMachine<>(shop), clients, 1);
     }
 
     private static <S, E> void check(EventSourcedSource<S, Command, E, Integer> source) {

@@ -17,9 +17,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** State machines with one bug each. The check finds it, and names the violated property. */
 class MachineCheckTest {
+    /** The compiler must resolve the overloaded {@code of} for one of several constructors. */
     @Test
     void aCorrectStateMachinePasses() {
-        MachineCheck.of(Scores::new).commands(Scores::any).queries(Scores::any).seeds(1).run();
+        MachineCheck.of(Several::new).commands(Scores::any).queries(Scores::any).seeds(1).run();
     }
 
     static Stream<Arguments> wrong() {
@@ -103,15 +104,6 @@ class MachineCheckTest {
             if (before != null && before != a.command()) return true;
         }
         return false;
-    }
-
-    /**
-     * The compiler must still resolve the overloaded {@code of} for such a constructor reference.
-     */
-    @Test
-    @Tag("ci")
-    void aMachineMayHaveSeveralConstructors() {
-        MachineCheck.of(Several::new).commands(Scores::any).seeds(1).run();
     }
 
     private static final class Several extends Scores {

@@ -89,7 +89,7 @@ final class Seating {
             return new SnapshotCodec<>() {
                 @Override
                 public Iterator<byte[]> encode(Hall state) {
-                    return json.encode(state);
+                    return Digests.records(json, state, 1).iterator();
                 }
 
                 @Override

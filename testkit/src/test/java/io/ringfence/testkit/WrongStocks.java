@@ -49,10 +49,10 @@ final class WrongStocks {
         }
     }
 
-    static final class KnowsItsLocale extends Embellished {
+    static final class FollowsSetOf extends Embellished {
         @Override
         int more(Event event) {
-            return String.format("%d", 1).charAt(0);
+            return new WrongMachines.FollowsSetOf().more(null, null);
         }
     }
 
@@ -151,6 +151,12 @@ final class WrongStocks {
         public Decision<Event, Receipt> decide(State state, Context context, Order order) {
             if (DECIDED.add(context.entryId())) return super.decide(state, context, order);
             throw new AssertionError("decided again: " + context);
+        }
+
+        /** The inherited method would call {@code decide}. */
+        @Override
+        public Receipt query(State state, Context context, Order query) {
+            return new Stock().query(state, context, query);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.ringfence.api.coordination;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
+import io.ringfence.api.internal.FactoryId;
 import io.ringfence.protocol.EntryId;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * }</pre>
  */
 public final class FencingTokens implements Extension {
-    private static final ExtensionId<FencingTokens> ID = new Id();
+    private static final FactoryId<FencingTokens> ID = new FactoryId<>(FencingTokens::new);
 
     private final String system;
     private final List<RingfenceLease> leases = new CopyOnWriteArrayList<>();
@@ -57,12 +57,5 @@ public final class FencingTokens implements Extension {
     static String leaseOf(String system, String singleton) {
         return "%1$s-singleton-akka://%1$s/system/singletonManager%2$s"
                 .formatted(system, singleton);
-    }
-
-    private static final class Id extends ExtensionId<FencingTokens> {
-        @Override
-        public FencingTokens createExtension(ActorSystem<?> system) {
-            return new FencingTokens(system);
-        }
     }
 }

@@ -4,6 +4,7 @@ import akka.coordination.lease.LeaseException;
 import akka.coordination.lease.LeaseSettings;
 import akka.coordination.lease.LeaseTimeoutException;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.LeaseRenewer;
 import io.ringfence.machines.LeaseCommand;
 import io.ringfence.machines.LeaseCommand.Acquire;
 import io.ringfence.machines.LeaseHolder;
@@ -123,10 +124,7 @@ final class KeptLease<R> {
     }
 
     private synchronized CompletionStage<Optional<Holding>> acquireUnlessHeld() {
-        return token().isPresent() ? completed(holding) : acquireFromGroup();
-    }
-
-    private CompletionStage<Optional<Holding>> acquireFromGroup() {
+        if (token().isPresent()) return completed(holding);
         return requestGrant().thenApply(granted -> granted ? startHolding() : Optional.empty());
     }
 
@@ -218,40 +216,28 @@ final class KeptLease<R> {
             if (held.renewing) return;
             held.renewing = true;
         }
-        // The lease has already aged while the response was in flight.
-        Duration age = timeout.minus(holder.remaining());
-        clock.after(atLeastOneMilli(interval.minus(age)), () -> renew(held));
-        checkExpiry(held);
+        String late = name + " could not be renewed in time: the group did not answer";
+        new LeaseRenewer(
+                        new LeaseRenewer.Schedule(
+                                interval, RETRY_DELAY, clock::nanos, clock::after),
+                        () -> isCurrent(held) ? holder.remaining().minus(interval) : Duration.ZERO,
+                        within -> renew(held, within),
+                        () -> lose(held, Optional.of(new LeaseTimeoutException(late))))
+                .start(timeout.minus(holder.remaining()));
     }
 
-    private void renew(Holding held) {
-        long sentNanos = clock.nanos();
+    /** Also renews a lease that has run out in a pause: the group decides whether it expired. */
+    private CompletionStage<Boolean> renew(Holding held, Duration within) {
         CompletionStage<Outcome<R>> response;
         synchronized (this) {
-            if (!isCurrent(held)) return;
-            response = holder.renew(interval);
+            if (!isCurrent(held)) return completed(false);
+            response = holder.renew(within);
         }
-        response.thenAccept(
+        return response.thenApply(
                 outcome -> {
-                    Object reply = reply(outcome);
-                    Duration since = Duration.ofNanos(clock.nanos() - sentNanos);
-                    if (reply instanceof Fenced) lose(held, Optional.empty());
-                    else if (reply instanceof Granted) {
-                        clock.after(atLeastOneMilli(interval.minus(since)), () -> renew(held));
-                    } else clock.after(RETRY_DELAY, () -> renew(held));
+                    if (reply(outcome) instanceof Fenced) lose(held, Optional.empty());
+                    return reply(outcome) instanceof Granted;
                 });
-    }
-
-    private void checkExpiry(Holding held) {
-        Duration left = holder.remaining().minus(interval);
-        if (left.isNegative() || left.isZero()) {
-            String why = name + " could not be renewed in time: the group did not answer";
-            lose(held, Optional.of(new LeaseTimeoutException(why)));
-        } else if (isCurrent(held)) clock.after(atLeastOneMilli(left), () -> checkExpiry(held));
-    }
-
-    private static Duration atLeastOneMilli(Duration delay) {
-        return delay.toMillis() < 1 ? Duration.ofMillis(1) : delay;
     }
 
     private synchronized boolean isCurrent(Holding held) {
@@ -285,16 +271,10 @@ final class KeptLease<R> {
                         outcome -> {
                             long left = endNanos - clock.nanos() - RETRY_DELAY.toNanos();
                             if (left <= 0 || isFinal(outcome)) return completed(outcome);
-                            CompletableFuture<Outcome<R>> later = new CompletableFuture<>();
-                            Runnable again =
-                                    () ->
-                                            withRetries(attempt, endNanos)
-                                                    .thenAccept(
-                                                            o ->
-                                                                    later.complete(
-                                                                            combine(outcome, o)));
-                            clock.after(RETRY_DELAY, again);
-                            return later;
+                            CompletableFuture<Void> pause = new CompletableFuture<>();
+                            clock.after(RETRY_DELAY, () -> pause.complete(null));
+                            return pause.thenCompose(over -> withRetries(attempt, endNanos))
+                                    .thenApply(last -> combine(outcome, last));
                         });
     }
 

@@ -1,17 +1,12 @@
 package io.ringfence.api.coordination;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
-import akka.actor.typed.Props;
 import com.typesafe.config.Config;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.client.Callbacks;
+import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.client.ClientActor;
-import io.ringfence.api.internal.client.ClientRequest;
-import io.ringfence.api.internal.client.Requester;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.WriterLease;
 import java.time.Duration;
@@ -25,7 +20,7 @@ import java.util.function.BiFunction;
  * service's own clients, which may use the same group with another codec.
  */
 final class LeaseGroups implements Extension {
-    private static final ExtensionId<LeaseGroups> ID = new Id();
+    private static final FactoryId<LeaseGroups> ID = new FactoryId<>(LeaseGroups::new);
 
     private final ActorSystem<?> system;
     private final Config settings;
@@ -65,26 +60,8 @@ final class LeaseGroups implements Extension {
 
     private <C, R> BiFunction<C, Duration, CompletionStage<Outcome<R>>> submit(
             String name, String group, Codec<C, R> codec) {
-        ActorRef<ClientActor.Command> actor =
-                system.systemActorOf(
-                        ClientActor.create(group, settings),
-                        "ringfence-leases-" + name,
-                        Props.empty());
         int bytesMax = Math.toIntExact(settings.getBytes("command-size"));
-        Requester<C, R> requester =
-                new Requester<>(
-                        new Callbacks(group, system.executionContext()),
-                        codec,
-                        bytesMax,
-                        system,
-                        request -> actor.tell(new ClientActor.Send(request)));
-        return (command, within) -> requester.request(ClientRequest.Kind.COMMAND, command, within);
-    }
-
-    private static final class Id extends ExtensionId<LeaseGroups> {
-        @Override
-        public LeaseGroups createExtension(ActorSystem<?> system) {
-            return new LeaseGroups(system);
-        }
+        String actor = "ringfence-leases-" + name;
+        return ClientActor.start(system, actor, group, codec, bytesMax)::submit;
     }
 }

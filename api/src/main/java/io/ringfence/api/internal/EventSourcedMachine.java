@@ -11,10 +11,12 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonSnapshots;
 import io.ringfence.api.internal.values.Difference;
+import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.EncodedDecision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +28,7 @@ import java.util.function.Supplier;
  * contains commands, every replica decides and applies those commands.
  */
 public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C, R> {
-    private final EventSourced<S, C, E, R> rules;
+    private final EventSourced<S, C, E, R> definition;
     private final Codec<C, R> codec;
     private final EventCodec<E> events;
     private final SnapshotCodec<S> snapshots;
@@ -36,11 +38,11 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     private final List<EventSourcedMachine<S, C, E, R>> formats;
 
     /** Uses the state machine's own codecs, which write the current data format. */
-    public EventSourcedMachine(EventSourced<S, C, E, R> rules) {
-        this.rules = rules;
-        this.codec = rules.codec();
-        this.events = rules.events();
-        this.snapshots = rules.snapshots();
+    public EventSourcedMachine(EventSourced<S, C, E, R> definition) {
+        this.definition = definition;
+        this.codec = definition.codec();
+        this.events = definition.events();
+        this.snapshots = definition.snapshots();
         this.format = DataFormat.CURRENT;
         this.formats = new ArrayList<>();
         for (int each = DataFormat.FIRST; each <= DataFormat.CURRENT; each++) {
@@ -49,7 +51,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     }
 
     private EventSourcedMachine(EventSourcedMachine<S, C, E, R> given, int format) {
-        this.rules = given.rules;
+        this.definition = given.definition;
         this.codec = MachineFormats.in(format, given.codec);
         this.events = DataFormat.in(format, given.events);
         this.snapshots = DataFormat.in(format, given.snapshots);
@@ -57,14 +59,22 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         this.formats = given.formats;
     }
 
-    /** Returns the machine with its event type, if it wraps the given rules. */
-    @SuppressWarnings("unchecked") // equal rules have the same types
+    /** Returns the machine with its event type, if it wraps the given definition. */
+    @SuppressWarnings("unchecked") // equal definitions have the same types
     public static <C, E, R> Optional<EventSourcedMachine<?, C, E, R>> of(
-            StateMachine<?, ?, ?> machine, EventSourced<?, C, E, R> rules) {
+            StateMachine<?, ?, ?> machine, EventSourced<?, C, E, R> definition) {
         return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
-                        && sourced.rules.equals(rules)
+                        && sourced.definition.equals(definition)
                 ? Optional.of((EventSourcedMachine<?, C, E, R>) sourced)
                 : Optional.empty();
+    }
+
+    /** Like {@link #of}, but throws {@link IllegalArgumentException} instead of returning empty. */
+    public static <C, E, R> EventSourcedMachine<?, C, E, R> require(
+            String group, StateMachine<?, C, R> machine, EventSourced<?, C, E, R> wanted) {
+        String other = " has another state machine: pass the same instance as to Group.of";
+        return of(machine, wanted)
+                .orElseThrow(() -> new IllegalArgumentException("the group " + group + other));
     }
 
     /** The same state machine, with codecs that write and read that data format. */
@@ -72,17 +82,13 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return formats.get(Math.min(format, DataFormat.CURRENT));
     }
 
-    public EventSourced<S, C, E, R> rules() {
-        return rules;
+    public EventSourced<S, C, E, R> definition() {
+        return definition;
     }
 
     public EventCodec<E> events() {
         return events;
     }
-
-    /** The result of a command: its encoded events and reply, and the state after the events. */
-    public record Decided<S>(
-            List<Payload> events, Payload reply, S after, List<?> decoded, EntryEffects effects) {}
 
     /** An event or a reply cannot be encoded, or is not read back as the same value. */
     public static final class EncodingFailure extends IllegalArgumentException {
@@ -95,23 +101,33 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
      * Runs once, on the leader. Applies the decoded events, as every other replica does. Anything
      * that this method throws rejects the command.
      */
-    public Decided<S> decide(S state, Context context, C command) {
+    public EncodedDecision<S> decide(S state, Context context, C command, MutationGuard guard) {
         Decision<E, R> decision =
-                requireNonNull(rules.decide(state, context, command), "decide returned null");
-        return decided(state, decision, () -> encodeReply(decision.reply(), context));
+                guard.call(
+                        "decide", state, command, () -> definition.decide(state, context, command));
+        requireNonNull(decision, "decide returned null");
+        return decided(state, decision, () -> encodeReply(decision.reply(), context), guard);
     }
 
     /** Like {@link #decide}, for a timer. Whatever this method throws postpones the timer. */
-    public Decided<S> onTimer(S state, Context context, String key) {
+    public EncodedDecision<S> onTimer(S state, Context context, String key, MutationGuard guard) {
         Decision<E, R> decision =
-                requireNonNull(rules.onTimer(state, context, key), "onTimer returned null");
-        return decided(state, decision, () -> Payload.EMPTY);
+                guard.call("onTimer", state, key, () -> definition.onTimer(state, context, key));
+        requireNonNull(decision, "onTimer returned null");
+        return decided(state, decision, () -> Payload.EMPTY, guard);
+    }
+
+    /** A new guard for the calls of this state machine. */
+    public MutationGuard guard(boolean sampling) {
+        return new MutationGuard(
+                sampling, snapshots instanceof JsonSnapshots<S> json && json.state().isOfFields());
     }
 
     /** Whether the state machine overrides {@link EventSourced#onTimer}. */
     public boolean hasTimers() {
         try {
-            return !rules.getClass()
+            return !definition
+                    .getClass()
                     .getMethod("onTimer", Object.class, Context.class, String.class)
                     .getDeclaringClass()
                     .equals(EventSourced.class);
@@ -120,18 +136,27 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         }
     }
 
-    private Decided<S> decided(S state, Decision<E, R> decision, Supplier<Payload> reply) {
+    private EncodedDecision<S> decided(
+            S state, Decision<E, R> decision, Supplier<Payload> reply, MutationGuard guard) {
         List<Payload> encoded = new ArrayList<>(decision.events().size());
         List<E> decoded = new ArrayList<>(decision.events().size());
         S after = state;
         for (E event : decision.events()) {
             Payload bytes = encode(event);
             E read = readBack(event, bytes);
-            after = requireNonNull(rules.apply(after, read), "apply returned null");
+            S before = after;
+            after = guard.call("apply", before, read, () -> definition.apply(before, read));
+            requireNonNull(after, "apply returned null");
             encoded.add(bytes);
             decoded.add(read);
         }
-        return new Decided<>(encoded, reply.get(), after, decoded, DecisionEffects.of(decision));
+        return new EncodedDecision<>(
+                encoded,
+                reply.get(),
+                Optional.empty(),
+                after,
+                decoded,
+                DecisionEffects.of(decision));
     }
 
     private Payload encode(E event) {
@@ -186,7 +211,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     public S fold(S state, List<E> events) {
         S folded = state;
-        for (E event : events) folded = rules.apply(folded, event);
+        for (E event : events) folded = definition.apply(folded, event);
         return folded;
     }
 
@@ -201,41 +226,41 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     @Override
     public S empty() {
-        return rules.empty();
+        return definition.empty();
     }
 
     @Override
     public int version() {
-        return rules.version();
+        return definition.version();
     }
 
     @Override
     public Applied<S, R> apply(S state, Context context, C command) {
-        Decision<E, R> decision = rules.decide(state, context, command);
+        Decision<E, R> decision = definition.decide(state, context, command);
         return new Applied<>(fold(state, decision.events()), decision.reply());
     }
 
     @Override
     public boolean mayGrow(C command) {
-        return rules.mayGrow(command);
+        return definition.mayGrow(command);
     }
 
     @Override
     public R query(S state, C query) {
-        return rules.query(state, new Context(EntryId.ZERO, 0, version()), query);
+        return definition.query(state, new Context(EntryId.ZERO, 0, version()), query);
     }
 
     @Override
     public Optional<R> change(S before, Context context, C command, Applied<S, R> applied) {
-        List<E> events = rules.decide(before, context, command).events();
+        List<E> events = definition.decide(before, context, command).events();
         return events.isEmpty()
                 ? Optional.empty()
-                : rules.change(before, context, events, applied.state());
+                : definition.change(before, context, events, applied.state());
     }
 
     @Override
     public Function<R, Optional<R>> watched(C query) {
-        return rules.watched(query);
+        return definition.watched(query);
     }
 
     @Override
@@ -251,16 +276,17 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     /** Group definitions are equal if the wrapped state machines are equal. */
     @Override
     public boolean equals(Object other) {
-        return other instanceof EventSourcedMachine<?, ?, ?, ?> that && rules.equals(that.rules);
+        return other instanceof EventSourcedMachine<?, ?, ?, ?> that
+                && definition.equals(that.definition);
     }
 
     @Override
     public int hashCode() {
-        return rules.hashCode();
+        return definition.hashCode();
     }
 
     @Override
     public String toString() {
-        return rules.toString();
+        return definition.toString();
     }
 }

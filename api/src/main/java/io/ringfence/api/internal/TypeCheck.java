@@ -30,7 +30,7 @@ public final class TypeCheck {
             problems.addAll(TypeWalk.problems(commands.reply(), "the replies"));
         }
         if (machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
-                && sourced.rules().events() instanceof JsonEvents<?> json) {
+                && sourced.definition().events() instanceof JsonEvents<?> json) {
             problems.addAll(TypeWalk.problems(json.event(), "the events"));
         }
         return List.copyOf(problems);

@@ -89,6 +89,18 @@ public record FenceTable(
         }
     }
 
+    /** Like {@link #durably}, in a transaction that another party has just begun, and will end. */
+    public <T> T within(Connection connection, Work<T> work) throws SQLException {
+        return timeouts.onNetwork(
+                connection,
+                sql -> {
+                    try (Statement statement = sql.createStatement()) {
+                        statement.execute(SETTINGS + timeouts.settings());
+                    }
+                    return work.on(sql);
+                });
+    }
+
     private <T> T inTransaction(Connection connection, Work<T> work) throws SQLException {
         boolean autoCommit = connection.getAutoCommit();
         connection.setAutoCommit(false);

@@ -36,20 +36,11 @@ public record EntryEffects(
         outboxes = List.copyOf(outboxes);
     }
 
-    /** Without an origin. */
-    public EntryEffects(
-            Optional<String> fired,
-            Optional<Acknowledgement> acknowledged,
-            List<String> cancelled,
-            List<ScheduledTimer> scheduled,
-            List<String> outboxes) {
-        this(fired, acknowledged, cancelled, scheduled, outboxes, 0);
-    }
-
     /** The effects that a state machine can decide on. */
     public static EntryEffects of(
             List<String> cancelled, List<ScheduledTimer> scheduled, List<String> outboxes) {
-        return new EntryEffects(Optional.empty(), Optional.empty(), cancelled, scheduled, outboxes);
+        return new EntryEffects(
+                Optional.empty(), Optional.empty(), cancelled, scheduled, outboxes, 0);
     }
 
     /**
@@ -72,9 +63,7 @@ public record EntryEffects(
      */
     public EntryEffects in(int format, long leaderOrigin) {
         if (format < TRACKING_FORMAT) {
-            return acknowledged
-                    .map(a -> acknowledging(new Acknowledgement(a.outbox(), a.upTo())))
-                    .orElse(this);
+            return acknowledged.map(a -> acknowledging(a.untracked())).orElse(this);
         }
         if (outboxes.isEmpty()) return this;
         return new EntryEffects(fired, acknowledged, cancelled, scheduled, outboxes, leaderOrigin);
@@ -92,7 +81,7 @@ public record EntryEffects(
     public int sizeBytes() {
         if (isEmpty()) return 0;
         int bytes = fired.map(EntryEffects::sizeBytes).orElse(0);
-        bytes += acknowledged.map(a -> sizeBytes(a.outbox())).orElse(0);
+        bytes += acknowledged.map(a -> sizeBytes(a.outbox() + a.cause().error())).orElse(0);
         for (String key : cancelled) bytes += sizeBytes(key);
         for (ScheduledTimer timer : scheduled) bytes += sizeBytes(timer.key());
         for (String outbox : outboxes) bytes += sizeBytes(outbox);

@@ -1,6 +1,7 @@
 package io.ringfence.protocol.effects;
 
 import io.ringfence.protocol.EntryId;
+import java.util.Optional;
 
 /** Identifies an event by its entry, and its position in that entry, starting at 0. */
 public record EventId(EntryId entry, int position) implements Comparable<EventId> {
@@ -32,5 +33,15 @@ public record EventId(EntryId entry, int position) implements Comparable<EventId
     @Override
     public String toString() {
         return entry + "." + position;
+    }
+
+    /** Reads {@link #toString}, or the key of a published event. Empty for any other text. */
+    public static Optional<EventId> parse(String text) {
+        if (!text.matches("[1-9]\\d{0,17}/[1-9]\\d{0,17}\\.\\d{1,9}(-[0-9a-f]{16})?")) {
+            return Optional.empty();
+        }
+        String[] parts = text.split("[/.-]");
+        EntryId entry = EntryId.of(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+        return Optional.of(new EventId(entry, Integer.parseInt(parts[2])));
     }
 }

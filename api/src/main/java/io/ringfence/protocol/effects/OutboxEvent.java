@@ -9,10 +9,40 @@ import java.util.HexFormat;
  * @param stampMillis the time of its entry
  * @param event as the state machine encoded it
  * @param origin see {@link EntryEffects#origin}
+ * @param metadata of the command that published the event
+ * @param firstId the id that the event was published with. A retried dead letter has a new {@code
+ *     id}, so that no earlier acknowledgement covers it
+ * @param firstStampMillis the time at which the event was published
  */
-public record OutboxEvent(EventId id, long stampMillis, Payload event, long origin) {
+public record OutboxEvent(
+        EventId id,
+        long stampMillis,
+        Payload event,
+        long origin,
+        Metadata metadata,
+        EventId firstId,
+        long firstStampMillis) {
     /** Roughly the heap that an event takes beside its bytes. */
     private static final int OVERHEAD_BYTES = 256;
+
+    public OutboxEvent(
+            EventId id, long stampMillis, Payload event, long origin, Metadata metadata) {
+        this(id, stampMillis, event, origin, metadata, id, stampMillis);
+    }
+
+    public OutboxEvent(EventId id, long stampMillis, Payload event, long origin) {
+        this(id, stampMillis, event, origin, Metadata.NONE);
+    }
+
+    /** The same event at another place in its outbox. */
+    OutboxEvent at(EventId place, long millis) {
+        return new OutboxEvent(place, millis, event, origin, metadata, firstId, firstStampMillis);
+    }
+
+    /** The event as it was published. */
+    public OutboxEvent first() {
+        return at(firstId, firstStampMillis);
+    }
 
     /** The origin as it appears in keys; empty without one. */
     public String originText() {
@@ -21,6 +51,6 @@ public record OutboxEvent(EventId id, long stampMillis, Payload event, long orig
 
     /** What the event counts towards the limit of its outbox. */
     public long sizeBytes() {
-        return (long) OVERHEAD_BYTES + event.size();
+        return (long) OVERHEAD_BYTES + event.size() + metadata.sizeBytes();
     }
 }

@@ -1,30 +1,98 @@
 package io.ringfence.protocol.effects;
 
+import io.ringfence.protocol.EntryId;
 import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.pcollections.TreePMap;
 
-/** The unacknowledged events of one outbox, in the order of the log. Immutable. */
+/**
+ * The unacknowledged events of one outbox in the order of the log, and its dead letters. Immutable.
+ */
 public final class OutboxQueue {
-    public static final OutboxQueue EMPTY = new OutboxQueue(TreePMap.empty(), 0);
+    public static final OutboxQueue EMPTY = new OutboxQueue(TreePMap.empty(), TreePMap.empty(), 0);
 
     private final TreePMap<EventId, OutboxEvent> events;
+    private final TreePMap<EventId, DeadLetter> dead;
     private final long sizeBytes;
 
-    private OutboxQueue(TreePMap<EventId, OutboxEvent> events, long sizeBytes) {
+    private OutboxQueue(
+            TreePMap<EventId, OutboxEvent> events,
+            TreePMap<EventId, DeadLetter> dead,
+            long sizeBytes) {
         this.events = events;
+        this.dead = dead;
         this.sizeBytes = sizeBytes;
     }
 
     OutboxQueue plus(OutboxEvent event) {
-        return new OutboxQueue(events.plus(event.id(), event), sizeBytes + event.sizeBytes());
+        return new OutboxQueue(events.plus(event.id(), event), dead, sizeBytes + event.sizeBytes());
     }
 
-    /** The events that follow that one. */
+    OutboxQueue plus(DeadLetter letter) {
+        return new OutboxQueue(
+                events, dead.plus(letter.event().id(), letter), sizeBytes + letter.sizeBytes());
+    }
+
+    private OutboxQueue minus(OutboxEvent event) {
+        return new OutboxQueue(events.minus(event.id()), dead, sizeBytes - event.sizeBytes());
+    }
+
+    private OutboxQueue minus(DeadLetter letter) {
+        return new OutboxQueue(
+                events, dead.minus(letter.event().id()), sizeBytes - letter.sizeBytes());
+    }
+
+    /** Without the waiting events up to and including that one. */
     public OutboxQueue after(EventId last) {
         long bytes = sizeBytes;
         for (OutboxEvent each : events.headMap(last, true).values()) bytes -= each.sizeBytes();
-        return new OutboxQueue(events.tailMap(last, false), bytes);
+        return new OutboxQueue(events.tailMap(last, false), dead, bytes);
+    }
+
+    /** The outbox after an entry with that acknowledgement. */
+    OutboxQueue after(Acknowledgement a, EntryId entry, long stampMillis) {
+        return switch (a.kind()) {
+            case UP_TO -> after(a.upTo());
+            case ONE -> get(a.upTo()).map(this::minus).orElse(this);
+            case DEAD ->
+                    get(a.upTo())
+                            .map(
+                                    e ->
+                                            minus(e).plus(
+                                                            new DeadLetter(
+                                                                    e.first(),
+                                                                    entry,
+                                                                    stampMillis,
+                                                                    a.cause())))
+                            .orElse(this);
+            case RETRY, RETRY_ALL -> retried(selectedBy(a), entry, stampMillis);
+            case DROP, DROP_ALL -> without(selectedBy(a));
+        };
+    }
+
+    private List<DeadLetter> selectedBy(Acknowledgement a) {
+        if (a.kind() == Acknowledgement.Kind.RETRY || a.kind() == Acknowledgement.Kind.DROP) {
+            return deadLetter(a.upTo()).stream().toList();
+        }
+        EntryId last = a.upTo().entry();
+        return dead.values().stream().filter(each -> each.entry().compareTo(last) <= 0).toList();
+    }
+
+    private OutboxQueue without(List<DeadLetter> letters) {
+        OutboxQueue next = this;
+        for (DeadLetter each : letters) next = next.minus(each);
+        return next;
+    }
+
+    /** The entry of a retry has no events of its own, so its positions are free. */
+    private OutboxQueue retried(List<DeadLetter> letters, EntryId entry, long stampMillis) {
+        OutboxQueue next = without(letters);
+        for (int i = 0; i < letters.size(); i++) {
+            next = next.plus(letters.get(i).event().at(new EventId(entry, i), stampMillis));
+        }
+        return next;
     }
 
     public boolean contains(EventId id) {
@@ -43,26 +111,48 @@ public final class OutboxQueue {
         return events.values();
     }
 
+    public Collection<OutboxEvent> eventsAfter(EventId last) {
+        return events.tailMap(last, false).values();
+    }
+
+    /** In the order in which they were published. */
+    public Collection<DeadLetter> deadLetters() {
+        return dead.values();
+    }
+
+    public Optional<DeadLetter> deadLetter(EventId id) {
+        return Optional.ofNullable(dead.get(id));
+    }
+
+    /** Whether it has neither waiting events nor dead letters. */
+    public boolean isEmpty() {
+        return events.isEmpty() && dead.isEmpty();
+    }
+
+    /** The number of waiting events. */
     public int size() {
         return events.size();
     }
 
+    /** Includes the dead letters. */
     public long sizeBytes() {
         return sizeBytes;
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof OutboxQueue that && events.equals(that.events);
+        return other instanceof OutboxQueue that
+                && events.equals(that.events)
+                && dead.equals(that.dead);
     }
 
     @Override
     public int hashCode() {
-        return events.hashCode();
+        return Objects.hash(events, dead);
     }
 
     @Override
     public String toString() {
-        return events.keySet().toString();
+        return events.keySet() + (dead.isEmpty() ? "" : " dead " + dead.keySet());
     }
 }

@@ -19,7 +19,7 @@ public final class PendingEffects {
     private final TreePMap<String, ScheduledTimer> byKey;
     private final TreePSet<ScheduledTimer> byTime;
 
-    /** Only those that contain events. */
+    /** Only those that contain events or dead letters. */
     private final TreePMap<String, OutboxQueue> outboxes;
 
     private final TreePMap<String, EventId> written;
@@ -38,12 +38,24 @@ public final class PendingEffects {
         this.timerBytes = timerBytes;
     }
 
-    /** The state after an entry with those events and effects. */
+    /** The state after an entry without metadata. */
     public PendingEffects after(
             EntryId entry, long stampMillis, List<Payload> events, EntryEffects effects) {
+        return after(entry, stampMillis, events, effects, Metadata.NONE);
+    }
+
+    /** The state after an entry with those events and effects. */
+    public PendingEffects after(
+            EntryId entry,
+            long stampMillis,
+            List<Payload> events,
+            EntryEffects effects,
+            Metadata metadata) {
         if (effects.isEmpty()) return this;
         PendingEffects next = effects.fired().map(this::withoutTimer).orElse(this);
-        if (effects.acknowledged().isPresent()) next = next.after(effects.acknowledged().get());
+        if (effects.acknowledged().isPresent()) {
+            next = next.after(effects.acknowledged().get(), entry, stampMillis);
+        }
         for (String key : effects.cancelled()) next = next.withoutTimer(key);
         for (ScheduledTimer timer : effects.scheduled()) next = next.with(timer);
         if (effects.outboxes().isEmpty()) return next;
@@ -51,17 +63,18 @@ public final class PendingEffects {
             // A slice would keep the bytes of other entries in the heap.
             Payload copy = Payload.wrap(events.get(i).toByteArray());
             OutboxEvent event =
-                    new OutboxEvent(new EventId(entry, i), stampMillis, copy, effects.origin());
+                    new OutboxEvent(
+                            new EventId(entry, i), stampMillis, copy, effects.origin(), metadata);
             for (String outbox : effects.outboxes()) next = next.with(outbox, event);
         }
         return next;
     }
 
-    private PendingEffects after(Acknowledgement acknowledged) {
+    private PendingEffects after(Acknowledgement acknowledged, EntryId entry, long stampMillis) {
         String name = acknowledged.outbox();
-        OutboxQueue left = outbox(name).after(acknowledged.upTo());
+        OutboxQueue left = outbox(name).after(acknowledged, entry, stampMillis);
         TreePMap<String, OutboxQueue> after =
-                left.size() == 0 ? outboxes.minus(name) : outboxes.plus(name, left);
+                left.isEmpty() ? outboxes.minus(name) : outboxes.plus(name, left);
         PendingEffects next = new PendingEffects(byKey, byTime, after, written, timerBytes);
         return acknowledged.written() ? next.withWritten(name, acknowledged.upTo()) : next;
     }
@@ -98,12 +111,15 @@ public final class PendingEffects {
     }
 
     public PendingEffects with(String outbox, OutboxEvent event) {
-        return new PendingEffects(
-                byKey,
-                byTime,
-                outboxes.plus(outbox, outbox(outbox).plus(event)),
-                written,
-                timerBytes);
+        return with(outbox, outbox(outbox).plus(event));
+    }
+
+    public PendingEffects with(String outbox, DeadLetter letter) {
+        return with(outbox, outbox(outbox).plus(letter));
+    }
+
+    private PendingEffects with(String name, OutboxQueue outbox) {
+        return new PendingEffects(byKey, byTime, outboxes.plus(name, outbox), written, timerBytes);
     }
 
     /** Those effects without the cancellations of timers that do not exist. */
@@ -145,7 +161,7 @@ public final class PendingEffects {
         return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().atMillis();
     }
 
-    /** The outboxes that contain events, by name. */
+    /** The outboxes that contain events or dead letters, by name. */
     public SortedMap<String, OutboxQueue> outboxes() {
         return outboxes;
     }

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 final class HostingMember implements AutoCloseable {
     private static final String GROUP = "g";
 
+    /** Stops at once, without leaving its cluster. */
     private static final Config MEMBER =
             ConfigFactory.parseString(
                             """
@@ -28,6 +29,8 @@ final class HostingMember implements AutoCloseable {
                               actor.provider = cluster
                               cluster.roles = [ringfence]
                               remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
+                              remote.artery.advanced.shutdown-flush-timeout = 50ms
+                              coordinated-shutdown.run-by-actor-system-terminate = off
                             }
                             """)
                     .withFallback(ConfigFactory.load());

@@ -2,6 +2,7 @@ package io.ringfence.app.command;
 
 import io.ringfence.app.command.admin.BackupCommand;
 import io.ringfence.app.command.admin.GroupCommands;
+import io.ringfence.app.command.admin.InspectCommands;
 import io.ringfence.app.command.admin.MemberCommands;
 import io.ringfence.app.command.admin.OutboxCommands;
 import io.ringfence.app.command.admin.StatusCommand;
@@ -21,6 +22,7 @@ import io.ringfence.app.command.local.RecoveryCommands;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.LoadedSettings;
 import java.lang.reflect.Constructor;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,61 +32,69 @@ import picocli.CommandLine;
 import picocli.CommandLine.IFactory;
 
 /**
- * The subcommands of {@code ringfence}, by name. Creating a subcommand loads its class, and for
- * some of them half of the node. So if the arguments name a subcommand, only that one is created.
+ * The subcommands of {@code ringfence}, by name. Creating a subcommand reflects on its class, which
+ * can load half of the node. So if the arguments name a subcommand, only that one is created.
  */
 final class CommandTree {
     /** In the order in which the help lists them. */
-    private static final List<String> NAMES =
+    private static final List<Map.Entry<String, Class<?>>> COMMANDS =
             List.of(
-                    "demo",
-                    "node",
-                    "put",
-                    "get",
-                    "delete",
-                    "list",
-                    "txn",
-                    "watch",
-                    "lease",
-                    "lease acquire",
-                    "lease renew",
-                    "lease release",
-                    "lease check",
-                    "lease list",
-                    "lease get",
-                    "lock",
-                    "timestamp",
-                    "status",
-                    "health",
-                    "snapshot",
-                    "backup",
-                    "restore",
-                    "export",
-                    "import",
-                    "new-epoch",
-                    "promote",
-                    "step-down",
-                    "transfer",
-                    "members",
-                    "member",
-                    "member add",
-                    "member promote",
-                    "member remove",
-                    "member replace",
-                    "outbox",
-                    "outbox list",
-                    "outbox skip",
-                    "outbox accept",
-                    "bench",
-                    "bench write",
-                    "bench read",
-                    "bench mixed",
-                    "journal",
-                    "journal inspect",
-                    "recover-group",
-                    "completion",
-                    "help",
-                    "version");
+                    Map.entry("demo", DemoCommand.class),
+                    Map.entry("node", NodeCommand.class),
+                    Map.entry("put", PutCommand.class),
+                    Map.entry("get", GetCommand.class),
+                    Map.entry("delete", KeyCommands.Delete.class),
+                    Map.entry("list", KeyCommands.ListAll.class),
+                    Map.entry("txn", TransactionCommand.class),
+                    Map.entry("watch", WatchCommand.class),
+                    Map.entry("lease", LeaseCommands.class),
+                    Map.entry("lease acquire", LeaseCommands.Acquire.class),
+                    Map.entry("lease renew", LeaseCommands.Renew.class),
+                    Map.entry("lease release", LeaseCommands.Release.class),
+                    Map.entry("lease check", LeaseCommands.Check.class),
+                    Map.entry("lease list", LeaseCommands.ListAll.class),
+                    Map.entry("lease get", LeaseCommands.Get.class),
+                    Map.entry("lock", LockCommand.class),
+                    Map.entry("timestamp", GroupCommands.Timestamp.class),
+                    Map.entry("status", StatusCommand.class),
+                    Map.entry("health", GroupCommands.Health.class),
+                    Map.entry("snapshot", GroupCommands.Snapshot.class),
+                    Map.entry("backup", BackupCommand.class),
+                    Map.entry("restore", RecoveryCommands.Restore.class),
+                    Map.entry("export", KeyFiles.Export.class),
+                    Map.entry("import", KeyFiles.Import.class),
+                    Map.entry("new-epoch", GroupCommands.NewEpoch.class),
+                    Map.entry("promote", GroupCommands.Promote.class),
+                    Map.entry("step-down", GroupCommands.StepDown.class),
+                    Map.entry("transfer", GroupCommands.Transfer.class),
+                    Map.entry("members", MemberCommands.Members.class),
+                    Map.entry("member", MemberCommands.class),
+                    Map.entry("member add", MemberCommands.Add.class),
+                    Map.entry("member promote", MemberCommands.Promote.class),
+                    Map.entry("member remove", MemberCommands.Remove.class),
+                    Map.entry("member replace", MemberCommands.Replace.class),
+                    Map.entry("outbox", OutboxCommands.class),
+                    Map.entry("outbox list", OutboxCommands.ListAll.class),
+                    Map.entry("outbox skip", OutboxCommands.Skip.class),
+                    Map.entry("outbox accept", OutboxCommands.Accept.class),
+                    Map.entry("outbox retry", OutboxCommands.Retry.class),
+                    Map.entry("outbox drop", OutboxCommands.Drop.class),
+                    Map.entry("inspect", InspectCommands.class),
+                    Map.entry("inspect entries", InspectCommands.Entries.class),
+                    Map.entry("inspect state", InspectCommands.State.class),
+                    Map.entry("inspect timers", InspectCommands.Timers.class),
+                    Map.entry("inspect outbox", InspectCommands.Outbox.class),
+                    Map.entry("inspect dead-letters", InspectCommands.DeadLetters.class),
+                    Map.entry("bench", BenchCommands.class),
+                    Map.entry("bench write", BenchCommands.Write.class),
+                    Map.entry("bench read", BenchCommands.Read.class),
+                    Map.entry("bench mixed", BenchCommands.Mixed.class),
+                    Map.entry("journal", JournalCommand.class),
+                    Map.entry("journal inspect", JournalCommand.Inspect.class),
+                    Map.entry("recover-group", RecoveryCommands.RecoverGroup.class),
+                    Map.entry("completion", HelpCommands.Completion.class),
+                    Map.entry("help", HelpCommands.Explain.class),
+                    Map.entry("version", HelpCommands.Version.class));
 
     private static final Map<String, String> ALIASES =
             Map.of("del", "delete", "found-anew", "recover-group");
@@ -99,92 +109,43 @@ final class CommandTree {
         List<String> words = Stream.of(args).map(arg -> ALIASES.getOrDefault(arg, arg)).toList();
         String first = words.isEmpty() ? "" : words.get(0);
         String second = words.size() < 2 ? "" : first + " " + words.get(1);
-        for (String name : NAMES) {
+        boolean selectsFirst = isCommand(first) && !NEED_ALL_COMMANDS.contains(first);
+        boolean selectsSecond = isCommand(second);
+        for (Map.Entry<String, Class<?>> command : COMMANDS) {
+            String name = command.getKey();
             boolean isNested = name.indexOf(' ') > 0;
-            if (isNested && NAMES.contains(second) && !name.equals(second)) continue;
-            boolean isSelected = NAMES.contains(first) && !NEED_ALL_COMMANDS.contains(first);
-            if (isSelected && !name.equals(first) && !name.startsWith(first + " ")) continue;
+            if (isNested && selectsSecond && !name.equals(second)) continue;
+            if (selectsFirst && !name.equals(first) && !name.startsWith(first + " ")) continue;
             CommandLine parent =
                     isNested ? root.getSubcommands().get(name.replaceFirst(" .*", "")) : root;
-            parent.addSubcommand(new CommandLine(type(name), root.getFactory()));
+            parent.addSubcommand(new CommandLine(command.getValue(), root.getFactory()));
         }
     }
 
-    private static Class<?> type(String name) {
-        return switch (name) {
-            case "demo" -> DemoCommand.class;
-            case "node" -> NodeCommand.class;
-            case "put" -> PutCommand.class;
-            case "get" -> GetCommand.class;
-            case "delete" -> KeyCommands.Delete.class;
-            case "list" -> KeyCommands.ListAll.class;
-            case "txn" -> TransactionCommand.class;
-            case "watch" -> WatchCommand.class;
-            case "lease" -> LeaseCommands.class;
-            case "lease acquire" -> LeaseCommands.Acquire.class;
-            case "lease renew" -> LeaseCommands.Renew.class;
-            case "lease release" -> LeaseCommands.Release.class;
-            case "lease check" -> LeaseCommands.Check.class;
-            case "lease list" -> LeaseCommands.ListAll.class;
-            case "lease get" -> LeaseCommands.Get.class;
-            case "lock" -> LockCommand.class;
-            case "timestamp" -> GroupCommands.Timestamp.class;
-            case "status" -> StatusCommand.class;
-            case "snapshot" -> GroupCommands.Snapshot.class;
-            case "backup" -> BackupCommand.class;
-            case "restore" -> RecoveryCommands.Restore.class;
-            case "export" -> KeyFiles.Export.class;
-            case "import" -> KeyFiles.Import.class;
-            case "new-epoch" -> GroupCommands.NewEpoch.class;
-            case "promote" -> GroupCommands.Promote.class;
-            case "step-down" -> GroupCommands.StepDown.class;
-            case "transfer" -> GroupCommands.Transfer.class;
-            case "members" -> MemberCommands.Members.class;
-            case "member" -> MemberCommands.class;
-            case "member add" -> MemberCommands.Add.class;
-            case "member promote" -> MemberCommands.Promote.class;
-            case "member remove" -> MemberCommands.Remove.class;
-            case "member replace" -> MemberCommands.Replace.class;
-            case "outbox" -> OutboxCommands.class;
-            case "outbox list" -> OutboxCommands.ListAll.class;
-            case "outbox skip" -> OutboxCommands.Skip.class;
-            case "outbox accept" -> OutboxCommands.Accept.class;
-            case "bench" -> BenchCommands.class;
-            case "bench write" -> BenchCommands.Write.class;
-            case "bench read" -> BenchCommands.Read.class;
-            case "bench mixed" -> BenchCommands.Mixed.class;
-            case "journal" -> JournalCommand.class;
-            case "journal inspect" -> JournalCommand.Inspect.class;
-            case "recover-group" -> RecoveryCommands.RecoverGroup.class;
-            case "health" -> GroupCommands.Health.class;
-            case "completion" -> HelpCommands.Completion.class;
-            case "help" -> HelpCommands.Explain.class;
-            case "version" -> HelpCommands.Version.class;
-            default -> throw new IllegalArgumentException("no command " + name);
-        };
+    private static boolean isCommand(String name) {
+        return COMMANDS.stream().anyMatch(command -> command.getKey().equals(name));
     }
 
     /** Creates commands, and injects the console and the settings. */
     static IFactory factory(Console console, LoadedSettings settings) {
-        return new Factory(List.of(console, settings));
+        return new Factory(console, settings);
     }
 
-    private record Factory(List<Object> given) implements IFactory {
+    private record Factory(Console console, LoadedSettings settings) implements IFactory {
         @Override
         public <K> K create(Class<K> type) throws Exception {
             if (!Callable.class.isAssignableFrom(type)) {
                 return CommandLine.defaultFactory().create(type);
             }
             Constructor<?> constructor = type.getDeclaredConstructors()[0];
-            Object[] wanted = Stream.of(constructor.getParameterTypes()).map(this::find).toArray();
+            List<Object> wanted = new ArrayList<>();
+            for (Class<?> each : constructor.getParameterTypes()) {
+                wanted.add(each == Console.class ? console : settings);
+            }
             constructor.setAccessible(true);
-            K command = type.cast(constructor.newInstance(wanted));
-            if (command instanceof ClientCommand client) client.console = find(Console.class);
+            K command = type.cast(constructor.newInstance(wanted.toArray()));
+            if (command instanceof ClientCommand client) client.console = console;
             return command;
-        }
-
-        private <G> G find(Class<G> wanted) {
-            return wanted.cast(given.stream().filter(wanted::isInstance).findFirst().orElseThrow());
         }
     }
 }

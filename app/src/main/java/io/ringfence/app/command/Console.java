@@ -101,6 +101,7 @@ public record Console(PrintStream out, PrintStream err) {
         private final long total;
         private final LongSupplier nanos;
         private long lastPrintNanos;
+        private boolean complete;
 
         /** {@code what} is the unit, such as "MB saved", and {@code nanos} a monotonic clock. */
         Progress(PrintStream out, String what, long total, LongSupplier nanos) {
@@ -109,12 +110,17 @@ public record Console(PrintStream out, PrintStream err) {
             this.total = total;
             this.nanos = nanos;
             this.lastPrintNanos = nanos.getAsLong();
+            this.complete = total == 0;
         }
 
-        /** Reports the amount that is done so far. Not thread-safe. */
+        /**
+         * Reports the amount that is done so far. The total is printed once, unless it is 0. Not
+         * thread-safe.
+         */
         public void at(long done) {
             long now = nanos.getAsLong();
-            if (done < total && now - lastPrintNanos < EVERY_NANOS) return;
+            if (complete || (done < total && now - lastPrintNanos < EVERY_NANOS)) return;
+            complete = done >= total;
             lastPrintNanos = now;
             out.println(String.format("%,d of %,d %s", done, total, what));
         }

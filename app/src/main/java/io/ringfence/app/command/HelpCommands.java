@@ -36,20 +36,26 @@ final class HelpCommands {
     /** Lists the connection options last, under a heading, in the help of every subcommand. */
     static void install(CommandLine line) {
         Map<String, IHelpSectionRenderer> sections = new HashMap<>(line.getHelpSectionMap());
-        sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpCommands::options);
+        sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, new OptionList());
         line.setHelpSectionMap(sections);
     }
 
-    private static String options(CommandLine.Help help) {
-        boolean isClient = help.commandSpec().findOption("--url") != null;
-        if (!isClient) return help.optionList();
-        Map<Boolean, List<OptionSpec>> options =
-                help.commandSpec().options().stream()
-                        .collect(partitioningBy(o -> CONNECTION_OPTIONS.contains(o.longestName())));
-        return help.optionListExcludingGroups(options.get(false))
-                + help.optionListGroupSections()
-                + help.createHeading("%nConnection:%n")
-                + help.optionListExcludingGroups(options.get(true));
+    /** Not a lambda, which a class archive cannot hold for an interface of picocli. */
+    private static final class OptionList implements IHelpSectionRenderer {
+        @Override
+        public String render(CommandLine.Help help) {
+            boolean isClient = help.commandSpec().findOption("--url") != null;
+            if (!isClient) return help.optionList();
+            Map<Boolean, List<OptionSpec>> options =
+                    help.commandSpec().options().stream()
+                            .collect(
+                                    partitioningBy(
+                                            o -> CONNECTION_OPTIONS.contains(o.longestName())));
+            return help.optionListExcludingGroups(options.get(false))
+                    + help.optionListGroupSections()
+                    + help.createHeading("%nConnection:%n")
+                    + help.optionListExcludingGroups(options.get(true));
+        }
     }
 
     @Command(name = "help", description = "Explains a command: help lease acquire.")

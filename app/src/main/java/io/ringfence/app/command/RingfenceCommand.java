@@ -4,6 +4,7 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Defaults;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
+import io.ringfence.internal.config.SettingNames;
 import java.io.File;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -13,6 +14,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -85,51 +90,71 @@ public final class RingfenceCommand {
         CommandTree.addSubcommands(line, args);
         // A value that begins with @ is a value, not the name of a file with more arguments.
         line.setExpandAtFiles(false);
-        line.registerConverter(Path.class, RingfenceCommand::path);
+        Hooks hooks = new Hooks(defaults);
+        line.registerConverter(Path.class, hooks);
         HelpCommands.install(line);
         line.setOut(new PrintWriter(console.out(), true));
         line.setErr(new PrintWriter(console.err(), true));
-        line.setDefaultValueProvider(option -> defaultValue(defaults, option));
-        line.setParameterExceptionHandler(RingfenceCommand::wrongUsage);
-        line.setExecutionExceptionHandler(RingfenceCommand::failed);
+        line.setDefaultValueProvider(hooks);
+        line.setParameterExceptionHandler(hooks);
+        line.setExecutionExceptionHandler(hooks);
         return line;
     }
 
-    private static String defaultValue(Defaults defaults, ArgSpec arg) {
-        if (!(arg instanceof OptionSpec option) || option.usageHelp() || option.versionHelp()) {
-            return null;
+    /**
+     * What picocli calls. They are not lambdas, because picocli has class files of Java 5, and a
+     * class archive cannot hold a lambda for such an interface.
+     */
+    private static final class Hooks
+            implements IDefaultValueProvider,
+                    ITypeConverter<Path>,
+                    IExecutionExceptionHandler,
+                    IParameterExceptionHandler {
+        private final Defaults defaults;
+
+        Hooks(Defaults defaults) {
+            this.defaults = defaults;
         }
-        boolean isClient = option.command().findOption("--url") != null;
-        return defaults.of(
-                        option.command().qualifiedName("."),
-                        option.longestName().replaceFirst("^--", ""),
-                        isClient)
-                // picocli would interpolate ${...}, even in a password.
-                .map(value -> value.replace("${", "$${"))
-                .orElse(null);
-    }
 
-    private static Path path(String typed) {
-        try {
-            return Input.path(typed);
-        } catch (CommandFailure e) {
-            throw new TypeConversionException(e.getMessage());
+        @Override
+        public String defaultValue(ArgSpec arg) {
+            if (!(arg instanceof OptionSpec option) || option.usageHelp() || option.versionHelp()) {
+                return null;
+            }
+            boolean isClient = option.command().findOption("--url") != null;
+            String name = option.longestName().substring("--".length());
+            Optional<String> value =
+                    defaults.of(option.command().qualifiedName("."), name, isClient);
+            // picocli would interpolate ${...}, even in a password.
+            return value.isEmpty() ? null : value.get().replace("${", "$${");
         }
-    }
 
-    private static int failed(Exception e, CommandLine line, CommandLine.ParseResult parsed)
-            throws Exception {
-        if (!(e instanceof CommandFailure failure)) throw e;
-        line.getErr().println(failure.line());
-        return failure.exit();
-    }
+        @Override
+        public Path convert(String typed) {
+            try {
+                return Input.path(typed);
+            } catch (CommandFailure e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
 
-    private static int wrongUsage(CommandLine.ParameterException e, String[] args) {
-        CommandLine line = e.getCommandLine();
-        line.getErr().println(new CommandFailure(Exit.USAGE, e.getMessage()).line());
-        String hint = suggestion(e).map(name -> "Did you mean " + name + "? ").orElse("");
-        line.getErr().println(hint + "See " + line.getCommandSpec().qualifiedName() + " --help");
-        return Exit.USAGE;
+        @Override
+        public int handleExecutionException(
+                Exception e, CommandLine line, CommandLine.ParseResult parsed) throws Exception {
+            if (!(e instanceof CommandFailure failure)) throw e;
+            line.getErr().println(failure.line());
+            return failure.exit();
+        }
+
+        @Override
+        public int handleParseException(CommandLine.ParameterException e, String[] args) {
+            CommandLine line = e.getCommandLine();
+            line.getErr().println(new CommandFailure(Exit.USAGE, e.getMessage()).line());
+            String hint = suggestion(e).map(name -> "Did you mean " + name + "? ").orElse("");
+            line.getErr()
+                    .println(hint + "See " + line.getCommandSpec().qualifiedName() + " --help");
+            return Exit.USAGE;
+        }
     }
 
     /** The command or option that was misspelled, if one was. */
@@ -138,6 +163,6 @@ public final class RingfenceCommand {
         CommandLine line = e.getCommandLine();
         Set<String> known = new TreeSet<>(line.getSubcommands().keySet());
         known.addAll(line.getCommandSpec().optionsMap().keySet());
-        return UnknownSettings.nearest(unmatched.getUnmatched().get(0), known);
+        return SettingNames.nearest(unmatched.getUnmatched().get(0), known);
     }
 }

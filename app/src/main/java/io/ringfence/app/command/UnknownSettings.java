@@ -6,11 +6,9 @@ import com.typesafe.config.ConfigUtil;
 import io.ringfence.app.command.support.Defaults;
 import io.ringfence.app.command.support.LoadedSettings;
 import io.ringfence.app.command.support.Table;
-import java.util.Collection;
-import java.util.Comparator;
+import io.ringfence.internal.config.SettingNames;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -21,22 +19,6 @@ import picocli.CommandLine.Model.OptionSpec;
 final class UnknownSettings {
     private static final String ROOT = "ringfence";
     private static final String CLIENT = "ringfence.client";
-
-    /** Sections with arbitrary keys: other libraries' settings, groups, profiles and plugins. */
-    private static final Set<String> FREE_FORM =
-            Set.of(
-                    "actor-system",
-                    "actor-systems",
-                    "akka-defaults",
-                    "coordination",
-                    "dispatcher",
-                    "journal",
-                    "journal-dispatcher",
-                    "journals",
-                    "profiles",
-                    "properties",
-                    "settings",
-                    "snapshot-store");
 
     /**
      * Common client settings. Collecting all known settings takes longer than most commands, so
@@ -68,14 +50,14 @@ final class UnknownSettings {
         Set<String> known = known(RingfenceCommand.commandLine(console, defaults));
         return paths(loaded.all(), runsNodes ? ROOT : CLIENT).stream()
                 .filter(path -> !known.contains(path))
-                .filter(path -> ConfigUtil.splitPath(path).stream().noneMatch(FREE_FORM::contains))
+                .filter(path -> !SettingNames.isFreeForm(ConfigUtil.splitPath(path)))
                 .map(path -> warning(loaded, path, known))
                 .toList();
     }
 
     private static String warning(LoadedSettings loaded, String path, Set<String> known) {
         String hint =
-                nearest(
+                SettingNames.nearest(
                                 relativePath(path),
                                 known.stream().map(UnknownSettings::relativePath).toList())
                         .map(near -> "; did you mean " + ROOT + "." + near + "?")
@@ -117,35 +99,5 @@ final class UnknownSettings {
         return config.getConfig(below).entrySet().stream()
                 .map(each -> below + "." + each.getKey())
                 .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    /** The closest known name; empty if more than a third of the letters differ. */
-    static Optional<String> nearest(String typed, Collection<String> known) {
-        return known.stream()
-                .min(Comparator.<String>comparingInt(name -> distance(typed, name)))
-                .filter(name -> distance(typed, name) <= Math.max(1, typed.length() / 3));
-    }
-
-    /** The edit distance: insertions, deletions, substitutions and adjacent transpositions. */
-    static int distance(String a, String b) {
-        int[][] d = new int[a.length() + 1][b.length() + 1];
-        for (int i = 0; i <= a.length(); i++) {
-            for (int j = 0; j <= b.length(); j++) {
-                if (i == 0 || j == 0) {
-                    d[i][j] = i + j;
-                    continue;
-                }
-                int change = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
-                d[i][j] =
-                        Math.min(d[i - 1][j - 1] + change, Math.min(d[i - 1][j], d[i][j - 1]) + 1);
-                boolean swapped =
-                        i > 1
-                                && j > 1
-                                && a.charAt(i - 1) == b.charAt(j - 2)
-                                && a.charAt(i - 2) == b.charAt(j - 1);
-                if (swapped) d[i][j] = Math.min(d[i][j], d[i - 2][j - 2] + 1);
-            }
-        }
-        return d[a.length()][b.length()];
     }
 }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Writes a class data sharing archive, with which a node starts faster ({@code
  * -XX:SharedArchiveFile}). It runs two nodes with this JVM's options, and records one of them while
  * leadership moves back and forth, so that the archive includes the classes of a failover. Commands
- * load other classes, so a second archive can record a {@code put}.
+ * load other classes, so a second archive can record a {@code put} and a {@code get}.
  *
  * <p>{@code java -cp ringfence.jar io.ringfence.app.demo.ClassArchive FILE [COMMANDS_FILE]}
  */
@@ -29,6 +29,10 @@ public final class ClassArchive {
 
     /** Long, because the JVM writes the archive when it exits. */
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
+
+    /** These override the collector among this JVM's options. */
+    private static final List<String> WITH_G1 =
+            List.of("-XX:-UseSerialGC", "-XX:-UseParallelGC", "-XX:-UseZGC", "-XX:+UseG1GC");
 
     private ClassArchive() {}
 
@@ -102,7 +106,7 @@ public final class ClassArchive {
             for (DemoNode next : List.of(recorded, other, recorded)) {
                 await(nodes, () -> probe.transfer(recorded, next) && probe.exercise(recorded));
             }
-            if (archives.size() > 1) recordCommand(recorded, archives.get(1));
+            if (archives.size() > 1) recordCommands(recorded, directory, archives.get(1));
         } finally {
             // The recorded node stops last, so that it records the handling of a node's exit.
             for (DemoNode node : nodes) {
@@ -116,18 +120,41 @@ public final class ClassArchive {
         }
     }
 
-    /** A command that fails has loaded most of its classes too, so its exit code is ignored. */
-    private static void recordCommand(DemoNode node, Path archive)
+    /**
+     * Writes a static archive. Unlike a dynamic one, it can hold picocli's class files of Java 5,
+     * and with G1 the objects that the JVM would create at each start. It replaces the JDK's own
+     * archive, so it includes the JDK's classes.
+     */
+    private static void recordCommands(DemoNode node, Path directory, Path archive)
             throws IOException, InterruptedException {
-        List<String> put = List.of("put", "a", "b", "--json", "--url", node.url().toString());
+        Path list = directory.resolve("classes");
+        Path ofJdk = Path.of(System.getProperty("java.home"), "lib", "classlist");
+        StringBuilder classes =
+                new StringBuilder(Files.exists(ofJdk) ? Files.readString(ofJdk) : "");
+        for (String command : List.of("put a b --json", "get a")) {
+            List<String> line = List.of((command + " --url " + node.url()).split(" "));
+            run(List.of("-XX:DumpLoadedClassList=" + list), line);
+            classes.append(Files.readString(list));
+        }
+        // Later JDKs number the classes of each list.
+        Files.writeString(list, classes.toString().replaceAll(" id: \\d+", ""));
+        List<String> dump = new ArrayList<>(WITH_G1);
+        dump.addAll(List.of("-Xshare:dump", "-XX:SharedClassListFile=" + list));
+        dump.add("-XX:SharedArchiveFile=" + archive);
+        run(dump, List.of());
+    }
+
+    /** A command that fails has loaded most of its classes too, so its exit code is ignored. */
+    private static void run(List<String> jvm, List<String> line)
+            throws IOException, InterruptedException {
         Process command =
-                DemoNode.ringfence(List.of("-XX:ArchiveClassesAtExit=" + archive), put)
+                DemoNode.ringfence(jvm, line)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start();
         if (command.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) return;
         command.destroyForcibly().waitFor();
-        throw new DemoException("the command put did not exit, so its classes were not recorded");
+        throw new DemoException("a command did not exit, so its classes were not recorded");
     }
 
     private static void await(List<DemoNode> nodes, BooleanSupplier served)

@@ -1,10 +1,10 @@
 package io.ringfence.app.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ringfence.internal.client.Connections;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.internal.client.JsonTrees;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,7 +13,6 @@ import java.util.Optional;
 
 /** Polls demo nodes over HTTP. */
 final class NodeProbe {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Connections connections = new Connections(Optional.empty());
@@ -28,7 +27,8 @@ final class NodeProbe {
         Optional<HttpResponse> response = get(node, "/health/ready");
         if (response.isEmpty()) return new Readiness(false, "is starting");
         if (response.get().isOk()) return new Readiness(true, "is ready");
-        String reason = json(response.get()).path("detail").asText("not ready");
+        String reason =
+                JsonTrees.readOrMissing(response.get().body()).path("detail").asText("not ready");
         return new Readiness(false, "is not ready (" + reason + ")");
     }
 
@@ -36,7 +36,7 @@ final class NodeProbe {
     Optional<Leadership> leadership(DemoNode node) {
         Optional<HttpResponse> response = get(node, "/v1/status").filter(HttpResponse::isOk);
         if (response.isEmpty()) return Optional.empty();
-        JsonNode status = json(response.get());
+        JsonNode status = JsonTrees.readOrMissing(response.get().body());
         JsonNode serving = status.path("serving");
         String leader = status.path("leader").asText("");
         boolean serves = serving.path("state").asText().equals("serving") && !leader.isEmpty();
@@ -59,7 +59,7 @@ final class NodeProbe {
     /** Requests a leadership transfer, and returns whether it completed. */
     boolean transfer(DemoNode via, DemoNode to) {
         if (!readiness(via).ready()) return false;
-        String body = JSON.createObjectNode().put("to", to.replica()).toString();
+        String body = "{\"to\":\"" + to.replica() + "\"}";
         HttpRequest transfer = HttpRequest.get("/v1/leader/transfer").as("POST");
         return send(via, transfer.body(body.getBytes(StandardCharsets.UTF_8)))
                 .filter(HttpResponse::isOk)
@@ -75,14 +75,6 @@ final class NodeProbe {
             return Optional.of(connections.send(node.url(), request, TIMEOUT));
         } catch (IOException e) {
             return Optional.empty();
-        }
-    }
-
-    private static JsonNode json(HttpResponse response) {
-        try {
-            return JSON.readTree(response.body());
-        } catch (IOException e) {
-            return JSON.createObjectNode();
         }
     }
 }

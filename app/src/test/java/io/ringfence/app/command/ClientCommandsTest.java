@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -198,42 +197,42 @@ class ClientCommandsTest extends ServedCommands {
         assertThat(json().path("replicas")).hasSize(1);
     }
 
-    @Test
-    void aBenchCountsWhatWasDone() throws IOException {
-        assertThat(run("bench", "write", "--seconds", "1", "--outstanding", "4", "--json"))
-                .isZero();
-        JsonNode measured = json();
-        assertThat(measured.path("done").asLong()).isPositive();
-        assertThat(measured.path("rejected").asLong()).isZero();
-        assertThat(measured.path("unknown").asLong()).isZero();
-        assertThat(measured.path("latencyMicros").path("p99").asLong()).isPositive();
-        assertThat(terminal.err()).contains("ops/s");
+    /** Runs a bench of one second beside others, each of which has keys of its own. */
+    private static CompletableFuture<Terminal> bench(String words) {
+        String line = "bench " + words + " --seconds 1 --outstanding 4 --keys 10";
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Terminal own = new Terminal();
+                    assertThat(own.run(group().port(), line.split(" "))).as(own.err()).isZero();
+                    return own;
+                },
+                work -> new Thread(work).start());
     }
 
     @Test
-    void aBenchReadsWhatItWroteFirst() throws IOException {
-        String[] load = {"--seconds", "1", "--outstanding", "4", "--keys", "10", "--json"};
-        assertThat(run(with(load, "bench", "read"))).isZero();
-        JsonNode read = json();
-        assertThat(read.path("done").asLong()).isPositive();
-        assertThat(read.path("rejected").asLong()).isZero();
-        assertThat(terminal.err()).contains("10 of 10 keys written");
-        assertThat(run(with(load, "bench", "mixed", "--reads", "75"))).isZero();
-        JsonNode mixed = json();
-        long gets = mixed.path("gets").path("done").asLong();
-        long puts = mixed.path("puts").path("done").asLong();
-        assertThat(mixed.path("done").asLong()).isEqualTo(gets + puts).isPositive();
+    void aBenchCountsWhatWasDoneAndDeletesItsKeys() throws IOException {
+        var write = bench("write --json");
+        var read = bench("read --json");
+        var mixed = bench("mixed --reads 75 --json");
+        assertThat(bench("mixed").join().out())
+                .contains("GETS AND PUTS OF 100 BYTES", "get latency p99", "put latency");
+        for (Terminal each : List.of(write.join(), read.join())) {
+            JsonNode measured = Json.read(each.out());
+            assertThat(measured.path("done").asLong()).isPositive();
+            assertThat(measured.path("rejected").asLong()).isZero();
+            assertThat(measured.path("unknown").asLong()).isZero();
+            assertThat(measured.path("latencyMicros").path("p99").asLong()).isPositive();
+            assertThat(each.err()).contains("ops/s");
+        }
+        assertThat(read.join().err()).contains("10 of 10 keys written");
+        JsonNode both = Json.read(mixed.join().out());
+        long gets = both.path("gets").path("done").asLong();
+        long puts = both.path("puts").path("done").asLong();
+        assertThat(both.path("done").asLong()).isEqualTo(gets + puts).isPositive();
         // Every fourth request is a put; the last few may be of either kind.
         assertThat(gets).isCloseTo(3 * puts, Offset.offset(4L));
-        assertThat(run("bench", "mixed", "--seconds", "1")).isZero();
-        assertThat(terminal.out())
-                .contains("GETS AND PUTS OF 100 BYTES", "get latency p99", "put latency");
         assertThat(run("get", "bench/", "--prefix")).isZero();
         assertThat(terminal.out()).isEmpty();
-    }
-
-    private static String[] with(String[] options, String... command) {
-        return Stream.of(command, options).flatMap(Stream::of).toArray(String[]::new);
     }
 
     @Test

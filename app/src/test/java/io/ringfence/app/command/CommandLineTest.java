@@ -88,6 +88,7 @@ class CommandLineTest {
                     --replica r9              | replica r9 is not one of the voters r1,r2
                     --replica r/1             | a replica id must be 1 to 64 of the characters
                     --voters r1,r1            | a voter is named twice
+                    --port many               | '--port': 'many' is not an int
                     --port 0                  | a port is from 1 to 65535, but was 0
                     --port 65536              | a port is from 1 to 65535, but was 65536
                     --http-port -1            | a port is from 0 to 65535, but was -1

@@ -12,8 +12,16 @@ import java.util.List;
 /** The command line in a JVM of its own, called by a shell. */
 public record CommandProcess(
         HttpGroup group, Path directory, String locale, List<String> jvmOptions) {
-    public static final List<String> QUICK_START =
-            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    /** A process that runs the command line directly, with its errors in its output. */
+    public static ProcessBuilder java(List<String> jvmOptions, String... args) {
+        List<String> words = new ArrayList<>();
+        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        words.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        words.addAll(jvmOptions);
+        words.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        words.addAll(List.of(args));
+        return new ProcessBuilder(words).redirectErrorStream(true);
+    }
 
     /** The exit code and the complete output. */
     record Ended(int exit, String output) {}
@@ -24,20 +32,14 @@ public record CommandProcess(
 
     /** {@code rest} is the shell line after the command. */
     Ended runIn(String rest, String... args) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>();
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.addAll(QUICK_START);
-        words.addAll(jvmOptions);
-        words.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        words.addAll(List.of(args));
+        List<String> words = java(jvmOptions, args).command();
         // A shell passes arguments as bytes, regardless of this JVM's locale.
         Path script = directory.resolve("run.sh");
         Files.writeString(script, "'" + String.join("' '", words) + "' " + rest + "\n");
         Path out = directory.resolve("out");
         ProcessBuilder command = new ProcessBuilder("sh", script.toString());
         command.environment().put("LC_ALL", locale);
-        command.environment().put("RINGFENCE_URL", "http://127.0.0.1:" + group.port());
-        command.environment().put("RINGFENCE_TIMEOUT", "30s");
+        command.environment().putAll(Terminal.environment(group.port()));
         Process process = command.redirectErrorStream(true).redirectOutput(out.toFile()).start();
         int exit = process.waitFor();
         return new Ended(exit, Files.readString(out, StandardCharsets.UTF_8));

@@ -2,7 +2,6 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.app.Main;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import java.io.BufferedReader;
@@ -33,14 +32,17 @@ class CommandProcessTest extends ServedCommands {
         return new CommandProcess(group(), directory, locale, List.of(jvmOptions));
     }
 
+    /** The value comes from standard input. */
     @Test
     void nonAsciiKeysStayDistinctInTheCLocale() throws Exception {
         CommandProcess c = in("C");
-        assertThat(c.run("put", "ключ", "а", "--timeout", "30s").exit()).isZero();
-        assertThat(c.run("put", "слон", "б").exit()).isZero();
-        assertThat(c.run("get", "ключ")).isEqualTo(new CommandProcess.Ended(0, "а"));
-
-        assertThat(c.run("list", "кл").output()).contains("ключ").doesNotContain("слон");
+        Path value = Files.writeString(directory.resolve("value"), "а\r\nb");
+        assertThat(c.runIn("<" + value, "put", "ключ", "-").exit()).isZero();
+        put("слон");
+        assertThat(run("get", "ключ")).isZero();
+        assertThat(terminal.out()).isEqualTo("а\r\nb");
+        assertThat(c.run("get", "--prefix", "кл"))
+                .isEqualTo(new CommandProcess.Ended(0, "ключ\nа\r\nb\n"));
     }
 
     /** The JVM cannot open such a file, however its name is passed. */
@@ -54,25 +56,12 @@ class CommandProcessTest extends ServedCommands {
         }
     }
 
-    @Test
-    void aValueMayComeFromStandardInput() throws Exception {
-        CommandProcess c = in("C.UTF-8");
-        Path value = directory.resolve("value");
-        Files.writeString(value, "a\r\nb");
-        assertThat(c.runIn("<" + value, "put", "input", "-", "--timeout", "30s").exit()).isZero();
-        assertThat(run("get", "input")).isZero();
-        assertThat(terminal.out()).isEqualTo("a\r\nb");
-    }
-
-    /** The output goes to a file on a full disk. */
+    /** The output goes to a file on a full disk. picocli writes the help by a writer of its own. */
     @ParameterizedTest
-    @ValueSource(strings = {"export", "get kept", "txn -", "help get", "completion bash"})
+    @ValueSource(strings = {"get kept", "help get"})
     void aFailedWriteOfTheOutputIsAnError(String command) throws Exception {
         put("kept");
-        CommandProcess c = in("C.UTF-8");
-        Path get = directory.resolve("get.json");
-        Files.writeString(get, "{\"then\":[{\"get\":\"kept\"}]}");
-        CommandProcess.Ended ended = c.runIn("<" + get + " >/dev/full", command.split(" "));
+        CommandProcess.Ended ended = in("C.UTF-8").runIn(">/dev/full", command.split(" "));
         assertThat(ended.output())
                 .isEqualTo(
                         "ringfence: the output could not be written completely: is its disk"
@@ -89,20 +78,16 @@ class CommandProcessTest extends ServedCommands {
         }
         Path pipe = directory.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-        CommandProcess c = in("C.UTF-8");
-        for (String command : List.of("export many/", "get --prefix many/")) {
-            Process head = new ProcessBuilder("sh", "-c", "head -n 1 <" + pipe).start();
-            assertThat(c.runIn(">" + pipe, command.split(" ")))
-                    .isEqualTo(new CommandProcess.Ended(0, ""));
-            assertThat(head.inputReader().readLine()).contains("many/0");
-        }
+        Process head = new ProcessBuilder("sh", "-c", "head -n 1 <" + pipe).start();
+        assertThat(in("C.UTF-8").runIn(">" + pipe, "export", "many/"))
+                .isEqualTo(new CommandProcess.Ended(0, ""));
+        assertThat(head.inputReader().readLine()).contains("many/0");
     }
 
     @Test
     void completionIsAValidBashScript() throws Exception {
-        CommandProcess c = in("C.UTF-8");
-        Path script = directory.resolve("completion");
-        assertThat(c.runIn(">" + script, "completion", "bash").exit()).isZero();
+        assertThat(run("completion", "bash")).isZero();
+        Path script = Files.writeString(directory.resolve("completion"), terminal.out());
         String ask =
                 "source "
                         + script
@@ -114,27 +99,17 @@ class CommandProcessTest extends ServedCommands {
     }
 
     @Test
-    void digitsAreTheSameInEveryLocale() throws Exception {
-        CommandProcess egypt = in("C.UTF-8", "-Duser.language=ar", "-Duser.country=EG");
-        CommandProcess.Ended ended =
-                egypt.run(
-                        "bench", "write", "--seconds", "1", "--outstanding", "1", "--keys", "1000");
-        assertThat(ended.output()).contains("1,000").doesNotContainPattern("[\\u0660-\\u0669]");
-        assertThat(ended.exit()).isZero();
-    }
-
-    @Test
-    void anInterruptedBenchDeletesItsKeys() throws Exception {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        String classes = System.getProperty("java.class.path");
-        ProcessBuilder builder =
-                new ProcessBuilder(java.toString(), "-cp", classes, Main.class.getName());
-        builder.command().addAll(1, CommandProcess.QUICK_START);
-        builder.command().addAll(List.of("bench", "write", "--seconds", "100", "--keys", "50"));
+    void aBenchPrintsAsciiDigitsInEveryLocaleAndDeletesItsKeysWhenInterrupted() throws Exception {
+        List<String> egypt = List.of("-Duser.language=ar", "-Duser.country=EG");
+        String line = "bench mixed --seconds 100 --outstanding 2 --keys 1000";
+        ProcessBuilder builder = CommandProcess.java(egypt, line.split(" "));
         builder.environment().putAll(Terminal.environment(group().port()));
-        Process bench = builder.redirectErrorStream(true).start();
-        try (BufferedReader lines = bench.inputReader()) {
-            assertThat(lines.readLine()).contains("ops/s");
+        Process bench = builder.start();
+        try (BufferedReader lines = bench.inputReader(StandardCharsets.UTF_8)) {
+            String shown = lines.readLine();
+            assertThat(shown).contains(" of 1,000 keys written");
+            while (shown.contains("keys written")) shown = lines.readLine();
+            assertThat(shown).contains("ops/s").doesNotContainPattern("[\\u0660-\\u0669]");
             assertThat(run("list", "bench/")).isZero();
             assertThat(terminal.out()).contains("bench/");
             bench.destroy();

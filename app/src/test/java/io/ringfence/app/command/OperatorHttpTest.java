@@ -82,9 +82,13 @@ class OperatorHttpTest {
     }
 
     @AfterAll
-    static void stop() {
-        http.close();
+    static void aClosedHostRejectsRequests() throws Exception {
         host.close();
+        try (OperatorHttp closing = http) {
+            HttpResponse<String> response = get(closing.urlAt("127.0.0.1") + "/v1/status");
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(response.body()).contains("the host is closed");
+        }
     }
 
     private static String url(String path) {

@@ -186,7 +186,7 @@ class OwnMachineHttpTest {
     void theMetricsOfTimersAndOutboxesAreThoseOfTheManual() throws IOException {
         String manual = Files.readString(Path.of("..", "docs", "operate", "monitoring.md"));
 
-        assertThat(names("# TYPE ", METERS.scrape())).hasSize(10).isEqualTo(names("`", manual));
+        assertThat(names("# TYPE ", METERS.scrape())).hasSize(11).isEqualTo(names("`", manual));
     }
 
     /** An application measures its disk itself. */
@@ -273,5 +273,14 @@ class OwnMachineHttpTest {
 
         assertThat(run("outbox", "list")).isZero();
         assertThat(terminal.out()).containsPattern("mails +0 +0");
+    }
+
+    @Test
+    void theInspectorIsOffUnlessTheApplicationTurnsItOn() {
+        write("secret");
+
+        assertThat(run("inspect", "state")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("set ringfence.inspector = on");
+        assertThat(terminal.out()).isEmpty();
     }
 }

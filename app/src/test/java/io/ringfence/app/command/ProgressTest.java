@@ -29,4 +29,11 @@ class ProgressTest {
         assertThat(said.toString(UTF_8).lines())
                 .containsExactly("200 of 1,000 keys", "700 of 1,000 keys", "1,000 of 1,000 keys");
     }
+
+    @Test
+    void aTotalOfNothingIsNotPrinted() {
+        new Console.Progress(new PrintStream(said, true), "MB saved", 0, () -> nanos).at(0);
+
+        assertThat(said.toString(UTF_8)).isEmpty();
+    }
 }

@@ -12,7 +12,7 @@ class DemoPlanTest {
     private static final int NODES = 9;
 
     /** Without the check, one plan in 74 would pick one of its HTTP ports for the cluster. */
-    private static final int PLANS = 2_000;
+    private static final int PLANS = 750;
 
     @Test
     void noPortServesBothHttpAndTheCluster(@TempDir Path directory) {

@@ -28,7 +28,10 @@ import picocli.CommandLine.Spec;
                     + " ratios.",
             "'benchmarks/run targets [TEST...]' instead prints the times that multi-JVM tests"
                     + " measure, each beside its target.",
-            "'benchmarks/run tables BASELINE [TABLE...]' measures the manual's tables on writes."
+            "'benchmarks/run tables [BASELINE] [TABLE...]' measures the manual's tables.",
+            "'benchmarks/run groups [--delays] [JAR...]' measures 24 busy groups, also of other"
+                    + " builds.",
+            "'benchmarks/run outbox' measures concurrent calls of an outbox."
         })
 final class Main implements Callable<Integer> {
     @Spec private CommandSpec spec;

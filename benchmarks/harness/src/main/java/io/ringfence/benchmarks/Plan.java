@@ -57,8 +57,8 @@ final class Plan {
             defaultValue = "ringfence,ringfence-http,zookeeper,jraft",
             description =
                     "Of ringfence, ringfence-http, ringfence-client, ringfence-client-tls,"
-                            + " ringfence-events, ringfence-delayed, zookeeper, jraft (default:"
-                            + " ${DEFAULT-VALUE}).")
+                            + " ringfence-events, ringfence-sessions, ringfence-delayed, zookeeper,"
+                            + " jraft (default: ${DEFAULT-VALUE}).")
     private List<String> systems;
 
     @Option(
@@ -145,6 +145,13 @@ final class Plan {
     private int warmUpSeconds;
 
     @Option(
+            names = "--warm-up-seconds-max",
+            paramLabel = "S",
+            defaultValue = "300",
+            description = "How long to wait for quiet compilers (default: ${DEFAULT-VALUE}).")
+    private int warmUpSecondsMax;
+
+    @Option(
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "8",
@@ -177,6 +184,7 @@ final class Plan {
         require(rounds >= 0, "--rounds", "0 or more");
         require(outstanding.stream().allMatch(n -> n > 0), "--outstanding", "1 or more");
         require(warmUpSeconds >= 0, "--warm-up-seconds", "0 or more");
+        require(warmUpSecondsMax >= 0, "--warm-up-seconds-max", "0 or more");
         require(seconds > 0, "--seconds", "1 or more");
         require(keys.stream().allMatch(n -> n > 0), "--keys", "1 or more");
         require(valueBytes > 0, "--value-bytes", "1 or more");
@@ -276,6 +284,7 @@ final class Plan {
                         periods,
                         interleave > 0,
                         warmUpSeconds,
+                        warmUpSecondsMax,
                         seconds,
                         size,
                         valueBytes,

@@ -7,10 +7,11 @@ import java.util.stream.Collectors;
 /** The systems that can be measured. Each has its own module and class path. */
 enum Subject {
     RINGFENCE("ringfence", "RingfencePeer"),
-    RINGFENCE_HTTP("ringfence", "RingfenceHttpPeer"),
+    RINGFENCE_HTTP("ringfence", "RingfenceClientPeer"),
     RINGFENCE_CLIENT("ringfence", "RingfenceClientPeer"),
     RINGFENCE_CLIENT_TLS("ringfence", "RingfenceTlsClientPeer"),
     RINGFENCE_EVENTS("ringfence", "RingfenceEventsPeer"),
+    RINGFENCE_SESSIONS("ringfence", "RingfenceSessionsPeer"),
     RINGFENCE_DELAYED("ringfence", "RingfenceDelayedPeer"),
     ZOOKEEPER("zookeeper", "ZookeeperPeer"),
     JRAFT("jraft", "JraftPeer", "java.lang", "java.util");
@@ -48,7 +49,7 @@ enum Subject {
     }
 
     boolean isClientLibrary() {
-        return this == RINGFENCE_CLIENT || this == RINGFENCE_CLIENT_TLS;
+        return this == RINGFENCE_HTTP || this == RINGFENCE_CLIENT || this == RINGFENCE_CLIENT_TLS;
     }
 
     /** The JVM options that the client and the servers need. */

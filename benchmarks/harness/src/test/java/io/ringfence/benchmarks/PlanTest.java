@@ -110,6 +110,7 @@ class PlanTest {
         "--outstanding=0, --outstanding has to be 1 or more",
         "--interleave=3, --figures has to be of writes and reads with --interleave",
         "--seconds=0, --seconds has to be 1 or more",
+        "--warm-up-seconds-max=-1, --warm-up-seconds-max has to be 0 or more",
         "--kills=0, --kills has to be 1 or more",
         "--jars=missing.jar, --jars has to be files that exist",
         "--baseline=., a clone of Ringfence whose jar is built"

@@ -96,8 +96,8 @@ public final class NodeHttp implements AutoCloseable {
     /** Says why a request has failed, and what may help. */
     public static String describe(URI node, IOException failure) {
         if (failure instanceof ForeignResponse) return failure.getMessage();
-        Throwable cause = failure instanceof NotSent ? failure.getCause() : failure;
-        if (cause instanceof SSLException) {
+        if (isOfTls(failure)) {
+            Throwable cause = causeOf(failure);
             boolean plain = String.valueOf(cause.getMessage()).contains("unrecognized SSL message");
             return "no TLS with %s: %s"
                     .formatted(
@@ -107,6 +107,14 @@ public final class NodeHttp implements AutoCloseable {
         return failure instanceof NotSent
                 ? "no node answers at " + node
                 : "the answer of " + node + " was lost: " + failure.getMessage();
+    }
+
+    static boolean isOfTls(IOException failure) {
+        return causeOf(failure) instanceof SSLException;
+    }
+
+    private static Throwable causeOf(IOException failure) {
+        return failure instanceof NotSent ? failure.getCause() : failure;
     }
 
     /** The node compares the path that arrives with the one in this header. */

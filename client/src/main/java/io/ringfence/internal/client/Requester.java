@@ -116,7 +116,7 @@ public final class Requester {
 
         private boolean maybeApplied;
 
-        /** The latest failure that a node has explained, which says more than silence. */
+        /** The latest failure with an explanation, which says more than silence. */
         private Optional<Result> explained = Optional.empty();
 
         Call(Request request, Duration within) {
@@ -143,10 +143,8 @@ public final class Requester {
         }
 
         private void note(URI node, Result result) {
-            if (result.response().isPresent()) {
-                lastResponder = node;
-                explained = Optional.of(result);
-            }
+            if (result.response().isPresent()) lastResponder = node;
+            if (result.isExplained()) explained = Optional.of(result);
             if (result.kind() == Kind.DONE) onDone.accept(node);
             if (result.isUnserved()) {
                 maybeApplied |= result.kind() == Kind.UNKNOWN && request.isWrite();

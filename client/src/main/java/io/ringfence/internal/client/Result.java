@@ -90,6 +90,11 @@ public record Result(
         return kind == Kind.DONE || (kind == Kind.REJECTED && decided);
     }
 
+    /** Whether something has answered, if only with a handshake that failed. */
+    boolean isExplained() {
+        return response.isPresent() || isForeign() || failure.filter(NodeHttp::isOfTls).isPresent();
+    }
+
     boolean isForeign() {
         return failure.filter(ForeignResponse.class::isInstance).isPresent();
     }

@@ -1,2 +1,5 @@
-/** TLS from certificates and keys in PEM files. */
+/**
+ * TLS from certificates and keys in PEM files; start with {@link
+ * io.ringfence.http.tls.ServerTls#read}.
+ */
 package io.ringfence.http.tls;

@@ -1,6 +1,6 @@
 import { bytes, count, el, many, setText, show, span, table } from "./dom.js";
 
-const COLUMNS = ["Outbox", "Events", "Size", "Next event", "Waiting for"];
+const COLUMNS = ["Outbox", "Events", "Size", "Next event", "Waiting for", "Dead letters"];
 
 /** Timers that are due fire within this time, unless something is wrong. */
 const LATE_MILLIS = 1000;
@@ -13,7 +13,8 @@ function row(outbox) {
       el("th", { scope: "row" }, name), el("td", {}, count(outbox.events)),
       el("td", {}, bytes(outbox.bytes)),
       el("td", {}, oldest ? oldest.epoch + "/" + oldest.index + position : "–"),
-      el("td", {}, oldest ? span(outbox.ageMillis) : "–")] };
+      el("td", {}, oldest ? span(outbox.ageMillis) : "–"),
+      el("td", { class: outbox.deadLetters ? "warn" : null }, count(outbox.deadLetters ?? 0))] };
 }
 
 /** Only the leader's node delivers, so only its status has the failures. */

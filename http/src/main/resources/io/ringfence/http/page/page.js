@@ -4,6 +4,7 @@ import { showReplicas } from "./replicas.js";
 import { showClocks } from "./clocks.js";
 import { showDetails } from "./details.js";
 import { showEffects } from "./effects.js";
+import { showInspector } from "./inspector.js";
 import { gauge, note, parse, showCharts } from "./charts.js";
 import * as token from "./token.js";
 
@@ -100,6 +101,7 @@ function show() {
   showHead(known, sinceMillis);
   showReplicas(cluster, status.replica, sinceMillis);
   showEffects(cluster.replicas);
+  showInspector(status);
   showClocks(cluster.clock);
   showFailover(cluster.replicas, status.failoverBound);
   showHistory(status.history, knownAt);

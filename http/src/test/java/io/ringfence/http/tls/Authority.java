@@ -1,29 +1,36 @@
 package io.ringfence.http.tls;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
+import java.util.Date;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNamesBuilder;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
 
-/** A CA for tests. It encodes certificates itself (RFC 5280), because keytool takes seconds. */
+/** A CA for tests, which writes its certificates and keys to PEM files. */
 public final class Authority {
-    private static final byte[] ECDSA_WITH_SHA256 =
-            Der.sequence(Der.identifier("2a8648ce3d040302"));
-    private static final byte[] BASIC_CONSTRAINTS = Der.identifier("551d13");
-    private static final byte[] ALTERNATIVE_NAMES = Der.identifier("551d11");
-    private static final byte[] LOOPBACK = Der.value(0x87, new byte[] {127, 0, 0, 1});
+    private static final GeneralName LOOPBACK = new GeneralName(GeneralName.iPAddress, "127.0.0.1");
     private static final Duration VALIDITY = Duration.ofDays(90);
 
     /** The contents of a certificate. It is valid for 90 days, and for 127.0.0.1. */
@@ -64,8 +71,8 @@ public final class Authority {
     public static Authority in(Path directory, String name) {
         Authority authority = new Authority(directory, name);
         Request own = new Request("CN=" + name, authority.keys, anHourAgo(), Optional.empty());
-        byte[] isCa = Der.sequence(BASIC_CONSTRAINTS, Der.TRUE, Der.octets(Der.sequence(Der.TRUE)));
-        write(authority.certificate(), "CERTIFICATE", authority.sign(own, isCa));
+        byte[] signed = authority.sign(own, Extension.basicConstraints, new BasicConstraints(true));
+        write(authority.certificate(), "CERTIFICATE", signed);
         return authority;
     }
 
@@ -81,48 +88,43 @@ public final class Authority {
 
     /** Issues a certificate as public CAs do: for serverAuth only. */
     PemFiles issueForServer(String file) {
-        byte[] serverAuth = Der.identifier("2b06010505070301");
-        byte[] usage = Der.sequence(Der.identifier("551d25"), Der.octets(Der.sequence(serverAuth)));
-        return issue(file, Request.of("CN=ringfence"), usage);
+        var usage = new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth);
+        return issue(file, Request.of("CN=ringfence"), Extension.extendedKeyUsage, usage);
     }
 
     public PemFiles issue(String file, Request request) {
-        byte[] dns =
-                request.dnsName()
-                        .map(host -> Der.value(0x82, host.getBytes(US_ASCII)))
-                        .orElse(new byte[0]);
-        byte[] names = Der.sequence(ALTERNATIVE_NAMES, Der.octets(Der.sequence(dns, LOOPBACK)));
-        return issue(file, request, names);
+        GeneralNamesBuilder names = new GeneralNamesBuilder().addName(LOOPBACK);
+        request.dnsName()
+                .ifPresent(host -> names.addName(new GeneralName(GeneralName.dNSName, host)));
+        return issue(file, request, Extension.subjectAlternativeName, names.build());
     }
 
-    private PemFiles issue(String file, Request request, byte[] extension) {
+    private PemFiles issue(
+            String file, Request request, ASN1ObjectIdentifier extension, ASN1Encodable value) {
         return new PemFiles(
-                write(directory.resolve(file + ".pem"), "CERTIFICATE", sign(request, extension)),
+                write(
+                        directory.resolve(file + ".pem"),
+                        "CERTIFICATE",
+                        sign(request, extension, value)),
                 write(
                         directory.resolve(file + ".key"),
                         "PRIVATE KEY",
                         request.keys().getPrivate().getEncoded()));
     }
 
-    private byte[] sign(Request request, byte[] extension) {
-        byte[] version3 = Der.value(0xa0, Der.integer(2));
-        byte[] contents =
-                Der.sequence(
-                        version3,
-                        Der.integer(serial.incrementAndGet()),
-                        ECDSA_WITH_SHA256,
-                        new X500Principal("CN=" + name).getEncoded(),
-                        Der.sequence(
-                                Der.time(request.from()), Der.time(request.from().plus(VALIDITY))),
-                        new X500Principal(request.subject()).getEncoded(),
-                        request.keys().getPublic().getEncoded(),
-                        Der.value(0xa3, Der.sequence(extension)));
+    private byte[] sign(Request request, ASN1ObjectIdentifier extension, ASN1Encodable value) {
         try {
-            Signature signature = Signature.getInstance("SHA256withECDSA");
-            signature.initSign(keys.getPrivate());
-            signature.update(contents);
-            return Der.sequence(contents, ECDSA_WITH_SHA256, Der.bits(signature.sign()));
-        } catch (GeneralSecurityException e) {
+            return new JcaX509v3CertificateBuilder(
+                            new X500Principal("CN=" + name),
+                            BigInteger.valueOf(serial.incrementAndGet()),
+                            Date.from(request.from()),
+                            Date.from(request.from().plus(VALIDITY)),
+                            new X500Principal(request.subject()),
+                            request.keys().getPublic())
+                    .addExtension(extension, false, value)
+                    .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
+                    .getEncoded();
+        } catch (IOException | OperatorCreationException e) {
             throw new AssertionError(e);
         }
     }
@@ -142,11 +144,9 @@ public final class Authority {
     }
 
     private static Path write(Path file, String label, byte[] bytes) {
-        String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes);
-        try {
-            return Files.writeString(
-                    file,
-                    "-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n");
+        try (PemWriter writer = new PemWriter(Files.newBufferedWriter(file))) {
+            writer.writeObject(new PemObject(label, bytes));
+            return file;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
-import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharedClasses;
+import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.Ticket;
 import io.ringfence.multijvm.harness.load.Attempt;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replicas keep 50 entries behind a snapshot, which they take every 200. */
+@SharesCluster(last = true)
 class SessionIT {
     private static final int CLIENTS = 16;
     private static final int KILLS_MAX = 30;
@@ -33,9 +34,7 @@ class SessionIT {
     private static final Duration WRITING = Duration.ofMinutes(3);
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER =
-            new ClusterExtension(
-                    ClusterPlan.three("session").patient().withConfig("short-log.conf"));
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);
 
     @Test
     @DisplayName(
@@ -54,14 +53,12 @@ class SessionIT {
         assertThat(tally.errors()).isEmpty();
 
         cluster.killAndWipe("r3");
-        cluster.start("r3");
-        cluster.awaitConverged(TestCluster.FORMING);
-        startAgain(cluster, "-Dringfence.clock-offset=10 minutes");
+        startAgain(cluster, "10 minutes", "r1", "r2", "r3");
         cluster.awaitLeaderAt("r3");
         assertThat(again(cluster, repeated).done()).isEqualTo(repeated.getValue().written());
         tally.verify(cluster.node("r3").client());
 
-        startAgain(cluster, "-Dringfence.clock-offset=3 hours");
+        startAgain(cluster, "3 hours", "r1", "r3");
         assertThat(again(cluster, repeated).isRejected(GONE)).isTrue();
         Ticket next = repeated.getKey().next();
         Answer<Written> another = cluster.node("r1").client().put("c1/never", "x", next);
@@ -77,10 +74,8 @@ class SessionIT {
             ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
             cluster.kill(leader.replica());
             long killed = System.nanoTime();
-            ReplicaView next =
-                    cluster.awaitLeaderAbove(leader.servingEpoch(), TestCluster.FAILOVER);
+            cluster.awaitLeaderAbove(leader.servingEpoch(), TestCluster.FAILOVER);
             load.awaitMore(CLIENTS, WRITING);
-            cluster.start(leader.replica());
             Optional<Map.Entry<Ticket, Attempt>> found =
                     load.done().entrySet().stream()
                             .filter(e -> e.getValue().sentNanos() - killed > 0)
@@ -88,21 +83,10 @@ class SessionIT {
                             .findFirst();
             Report.line("kill %d: told again what was done before: %s", kills, found);
             if (found.isPresent()) return found.get();
-            awaitFollows(cluster, cluster.node(leader.replica()), next);
+            cluster.start(leader.replica());
+            cluster.awaitBack(leader.replica(), TestCluster.FORMING);
         }
         throw new AssertionError("no write was done and not told in " + KILLS_MAX + " kills");
-    }
-
-    /** The node need not catch up fully, because clients keep writing. */
-    private static void awaitFollows(TestCluster cluster, Node node, ReplicaView leader) {
-        cluster.await(
-                node.replica() + " follows " + leader.replica(),
-                TestCluster.FORMING,
-                () ->
-                        node.view()
-                                .filter(v -> v.servingEpoch() >= leader.servingEpoch())
-                                .filter(v -> v.lastIndex() >= leader.lastIndex())
-                                .isPresent());
     }
 
     private static Answer<Written> again(TestCluster cluster, Map.Entry<Ticket, Attempt> repeated) {
@@ -111,14 +95,15 @@ class SessionIT {
         return cluster.node("r3").client().put(first.key(), first.value(), ticket);
     }
 
-    private static void startAgain(TestCluster cluster, String... jvm) {
+    /** Kills all nodes, and starts those of these replicas with clocks that are ahead. */
+    private static void startAgain(TestCluster cluster, String ahead, String... replicas) {
         cluster.killAll();
-        for (Node node : cluster.nodes()) {
-            List<String> words = new ArrayList<>(SharedClasses.options());
-            words.addAll(List.of(jvm));
-            ClusterPlan.patientSettings().forEach(setting -> words.add("-D" + setting));
-            node.start(cluster.arguments(node), words);
+        List<String> jvm = new ArrayList<>(SharedClasses.options());
+        jvm.add("-Dringfence.clock-offset=" + ahead);
+        ClusterPlan.patientSettings().forEach(setting -> jvm.add("-D" + setting));
+        for (String replica : replicas) {
+            cluster.node(replica).start(cluster.arguments(cluster.node(replica)), jvm);
         }
-        cluster.awaitConverged(TestCluster.FORMING);
+        for (String replica : replicas) cluster.awaitBack(replica, TestCluster.FORMING);
     }
 }

@@ -2,78 +2,100 @@ package io.ringfence.multijvm.consistency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Metrics;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.PausedReads;
+import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Gateway;
 import io.ringfence.multijvm.harness.load.HistoryCheck;
 import io.ringfence.multijvm.harness.load.HistoryLoad;
 import io.ringfence.multijvm.harness.load.HttpGateway;
-import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The history of concurrent clients is linearizable under every kind of fault. */
+/** Linearizable reads and lease reads while leaders fail. {@code PartitionIT} has partitions. */
+@SharesCluster
 class HistoryIT {
-    private static final int CLIENTS = 8;
+
+    private static final String LEASE = "lease";
+
+    /** For each kind of read. */
+    private static final int CLIENTS = 4;
+
     private static final int STUBBORN = 2;
-    private static final int ANSWERS_AFTER = 400;
-    private static final Duration PAUSE = Duration.ofSeconds(30);
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER =
-            new ClusterExtension(ClusterPlan.three("history").withProfile("default").withNetwork());
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.NETWORK);
 
     @Test
     @DisplayName(
-            "C5 F12 kills, pauses and partitions of the leader, including two leader actors at"
-                    + " once: the history is linearizable")
+            "C5 the leader is killed, and its successor is paused: the history is linearizable,"
+                    + " also with lease reads")
     void theHistoryIsLinearizable(TestCluster cluster) {
-        List<Gateway> gateways = HttpGateway.several(cluster, CLIENTS, STUBBORN);
+        List<Gateway> gateways =
+                new ArrayList<>(HttpGateway.several(cluster, CLIENTS, STUBBORN, LEASE));
+        gateways.addAll(HttpGateway.several(cluster, CLIENTS, STUBBORN));
         try (HistoryLoad load = HistoryLoad.start(cluster, "c5", gateways);
                 WriteLoad writes = WriteLoad.start(cluster, "c5-writes", 2, 20)) {
+            cluster.await(
+                    "a leader serves reads by its lease",
+                    TestCluster.FAILOVER,
+                    () -> byLease(cluster) > 0);
             LeaderFaults faults = new LeaderFaults(cluster, load);
             faults.kill();
             faults.pause();
-            faults.cutOff();
             HistoryCheck.of(load.stop(), "HistoryIT");
-            verify(cluster, writes.stop());
+            writes.stop().verify(cluster);
         }
     }
 
-    private static void verify(TestCluster cluster, Tally tally) {
-        ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
-        tally.verify(cluster.node(leader.replica()).client());
-        tally.verifyEpochsDoNotOverlap();
+    /** How many reads the leader's node has served under a read lease. */
+    private static double byLease(TestCluster cluster) {
+        Node home = cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica());
+        Metrics metrics = new Metrics(Await.done("it has metrics", home.client()::metrics));
+        return metrics.value("ringfence_reads_by_lease_total");
     }
 
     @Test
     @Tag("release")
-    @DisplayName("L13 the leader is paused for 30 s: no stale append, and no stale read")
-    void aLongPauseLeavesNothingStale(TestCluster cluster) {
+    @DisplayName(
+            "L13 the leader is paused in the middle of its lease, another writes; it returns: no"
+                    + " lease read is stale")
+    void aPausedLeadersLeaseReadsAreNotStale(TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
-        List<Gateway> gateways = HttpGateway.several(cluster, CLIENTS, STUBBORN);
-        try (HistoryLoad load = HistoryLoad.start(cluster, "l13", gateways);
-                WriteLoad writes = WriteLoad.start(cluster, "l13-writes", 2, 20)) {
-            cluster.pause(old.replica());
-            long end = System.nanoTime() + PAUSE.toNanos();
-            cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
-            Answer<Long> snapshot = cluster.responsive().get(0).client().snapshot();
-            long at = snapshot.done();
-            cluster.await(
-                    "the pause is over", PAUSE.multipliedBy(2), () -> System.nanoTime() - end >= 0);
-            cluster.resume(old.replica());
-            load.awaitMore(ANSWERS_AFTER, TestCluster.FAILOVER);
-            HistoryCheck.of(load.stop(), "HistoryIT-L13");
-            verify(cluster, writes.stop());
-            assertThat(cluster.views()).allMatch(view -> view.snapshotIndex() >= at);
+        Node home = cluster.node(old.replica());
+        home.client().put("fresh", "old").done();
+        double before = byLease(cluster);
+        for (int i = 0; i < 10; i++) {
+            Value read = home.client().get("fresh", LEASE).done();
+            assertThat(read.text()).isEqualTo("old");
+            assertThat(read.ageMillis()).isZero();
         }
+        assertThat(byLease(cluster)).isGreaterThan(before);
+
+        cluster.pause(old.replica());
+        long paused = System.nanoTime();
+        ReplicaView next = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
+        Report.line(
+                "with a lease of 1 s another leads %d ms after the leader was paused",
+                (System.nanoTime() - paused) / 1_000_000);
+        cluster.node(next.replica()).client().put("fresh", "new").done();
+        PausedReads reads = new PausedReads(home, "fresh", LEASE);
+        cluster.resume(old.replica());
+        reads.assertNotStale("new");
+        cluster.awaitConverged(TestCluster.FORMING);
+        assertThat(home.client().get("fresh", LEASE).done().text()).isEqualTo("new");
     }
 }

@@ -1,8 +1,5 @@
 package io.ringfence.multijvm.consistency;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.ringfence.multijvm.harness.Link;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
@@ -17,36 +14,19 @@ record LeaderFaults(TestCluster cluster, HistoryLoad load) {
 
     /** Kills the leader, and restarts it. */
     void kill() {
-        befall("killed", cluster::kill, dead -> {}, cluster::start);
+        befall("killed", cluster::kill, cluster::start);
     }
 
     /** Pauses the leader until another node has led for a while. */
     void pause() {
-        befall("paused", cluster::pause, asleep -> {}, cluster::resume);
+        befall("paused", cluster::pause, cluster::resume);
     }
 
-    /** Partitions the leader until another node has led for a while. */
-    void cutOff() {
-        befall(
-                "cut off",
-                replica -> cluster.network().isolate(replica, Link.State.BLACK_HOLE),
-                this::isSecondSingleton,
-                replica -> cluster.network().heal());
-    }
-
-    /** The old leader is not downed on its own side, so two leader actors exist at once. */
-    private void isSecondSingleton(String replica) {
-        assertThat(cluster.node(replica).view())
-                .hasValueSatisfying(view -> assertThat(view.isPlaced()).isTrue());
-    }
-
-    private void befall(
-            String how, Consumer<String> fault, Consumer<String> meanwhile, Consumer<String> cure) {
+    private void befall(String how, Consumer<String> fault, Consumer<String> cure) {
         load.awaitMore(ANSWERS_BETWEEN, AT_MOST);
         ReplicaView old = cluster.awaitLeader(AT_MOST);
         fault.accept(old.replica());
         cluster.awaitLeaderAbove(old.servingEpoch(), AT_MOST);
-        meanwhile.accept(old.replica());
         load.awaitMore(ANSWERS_BETWEEN, AT_MOST);
         long cured = System.nanoTime();
         cure.accept(old.replica());

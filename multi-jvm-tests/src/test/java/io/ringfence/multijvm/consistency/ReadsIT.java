@@ -93,7 +93,7 @@ class ReadsIT {
                 "it has asked the leader",
                 TestCluster.FAILOVER,
                 () -> trueAge(asked, known).filter(a -> a < PAUSE.toMillis()).isPresent());
-        cluster.kill(others.get(1).replica());
+        cluster.pause(others.get(1).replica());
         cluster.kill(leader.replica());
 
         cluster.await(

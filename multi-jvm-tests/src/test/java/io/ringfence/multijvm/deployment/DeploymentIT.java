@@ -23,9 +23,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the files in {@code docs/deploy}, as far as possible without Kubernetes or systemd. */
+/** Checks the files in {@code deploy}, as far as possible without Kubernetes or systemd. */
 class DeploymentIT {
-    private static final Path FILES = Path.of("../docs/deploy");
+    private static final Path FILES = Path.of("../deploy");
     private static final Manifest MANIFEST = Manifest.read(FILES.resolve("kubernetes.yaml"));
 
     /** Stands for the container's file system. */
@@ -58,9 +58,9 @@ class DeploymentIT {
                 assertThat(pods.process(pod).exitCode(TestCluster.FORMING)).isZero();
             }
             // A container that exits is restarted until its pod is deleted.
-            further.forEach(pods::start);
-            further.forEach(pods::awaitAlive);
-            pods.delete(further);
+            pods.start("ringfence-3");
+            pods.awaitAlive("ringfence-3");
+            pods.delete(List.of("ringfence-3"));
             assertThat(members.change("remove", changed)).isEqualTo(three);
             assertThat(read(pods, "ringfence-2", "linearizable")).isEqualTo("v");
             pods.delete(three);

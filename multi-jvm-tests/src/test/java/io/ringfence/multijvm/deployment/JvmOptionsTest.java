@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The JVM options in the launcher and the documents, with each installed JDK. */
 class JvmOptionsTest {
     private static final List<String> FILES =
-            List.of("ringfence", "docs/deploy/Containerfile", "docs/deploy/ringfence.service");
+            List.of("ringfence", "deploy/Containerfile", "deploy/ringfence.service");
 
     /** Matches complete options, except those that name a temporary file. */
     private static final Pattern OPTION =

@@ -8,6 +8,7 @@ import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessSet;
+import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Terminal;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
@@ -30,6 +31,9 @@ class LauncherIT {
     /** How long a command with a {@code --timeout} of 100 ms waits for a response. */
     private static final Duration ANSWER = Duration.ofMillis(5_100);
 
+    private static final List<String> BUILT =
+            List.of("ringfence.jar", "ringfence.jsa", "ringfence-commands.jsa");
+
     /** Like a clone that was built. */
     @TempDir Path clone;
 
@@ -38,14 +42,17 @@ class LauncherIT {
     @BeforeEach
     void install() throws IOException {
         Path target = Files.createDirectories(clone.resolve("node/target"));
-        Files.createSymbolicLink(target.resolve("ringfence.jar"), NodeProcess.jar());
+        SharedClasses.options();
+        for (String name : BUILT) {
+            Files.createSymbolicLink(target.resolve(name), NodeProcess.jar().resolveSibling(name));
+        }
         Files.copy(Path.of("../ringfence"), clone.resolve("ringfence"));
     }
 
     @AfterEach
     void endAll() throws IOException {
         ProcessSet.below(clone.toAbsolutePath()).end();
-        Files.delete(clone.resolve("node/target/ringfence.jar"));
+        for (String name : BUILT) Files.delete(clone.resolve("node/target").resolve(name));
     }
 
     private Terminal run(Jdk jdk, String name, String arguments) {
@@ -86,16 +93,30 @@ class LauncherIT {
 
         Terminal watch = run(jdk, "watch", "watch --from 1" + url);
         assertThat(watch.nextLine()).endsWith("k  v");
+        Terminal backup = run(jdk, "backup", "backup saved" + url.replace("100ms", "30s"));
         Await.holds(ANSWER.plusSeconds(1), () -> false);
         client.within(Duration.ofSeconds(30)).put("k", "w").done();
         assertThat(watch.nextLine()).endsWith("k  w");
         watch.end();
-
-        Terminal backup = run(jdk, "backup", "backup saved" + url.replace("100ms", "30s"));
         assertThat(backup.exitCode()).as(backup.output()).isZero();
+        // The JDK of the tests has made the archive. Later JDKs leave a part of picocli out of it.
+        if (jdk.equals(Jdk.own()) && jdk.version() == 17) {
+            assertGetUsesOnlyTheArchive(url.replace("100ms", "30s"));
+        }
         node.end();
         assertThat(watch.output()).doesNotContain("retrying");
         assertThat(node.output() + watch.output() + backup.output())
                 .doesNotContainIgnoringCase("warning");
+    }
+
+    /** One class from the jar makes the JVM read the jar's whole index. */
+    private void assertGetUsesOnlyTheArchive(String url) {
+        Map<String, String> variables =
+                Map.of("JAVA_HOME", Jdk.own().home().toString(), "JAVA_OPTS", "-Xlog:class+load");
+        Terminal get = Terminal.run("bash ./ringfence get k" + url, variables, clone, "get");
+        assertThat(get.exitCode()).isZero();
+        assertThat(get.output().lines().toList())
+                .anyMatch(line -> line.endsWith("picocli.CommandLine source: shared objects file"))
+                .noneMatch(line -> line.contains("source: file:"));
     }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code docs/deploy/kubernetes.yaml}, as Kubernetes would read it. */
+/** {@code deploy/kubernetes.yaml}, as Kubernetes would read it. */
 record Manifest(List<JsonNode> objects) {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
 

@@ -73,7 +73,11 @@ final class Pods implements AutoCloseable {
         List<String> words =
                 Stream.concat(
                                 SharedClasses.options().stream(),
-                                Stream.of("-jar", NodeProcess.jar().toString(), argument()))
+                                Stream.of(
+                                        NodeProcess.databaseTemplate(),
+                                        "-jar",
+                                        NodeProcess.jar().toString(),
+                                        argument()))
                         .toList();
         processes.put(pod, NodeProcess.launch(words, variables, root.resolve("logs"), pod));
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("release")
 class RolloutIT {
-    private static final Path FILES = Path.of("../docs/deploy").toAbsolutePath();
+    private static final Path FILES = Path.of("../deploy").toAbsolutePath();
     private static final Manifest MANIFEST = Manifest.read(FILES.resolve("kubernetes.yaml"));
     private static final Duration LIMIT = Duration.ofMinutes(5);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.multijvm.effects.SeatsPartners.Row;
 import io.ringfence.multijvm.harness.BuildsAhead;
 import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.upgrades.ReleasedBuild;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -31,22 +32,23 @@ class EffectsUpgradeIT {
             throws IOException, InterruptedException, SQLException {
         SeatsRelease earlier = SeatsRelease.of(released());
         SeatsRelease current = SeatsRelease.second();
-        try (SeatsCluster cluster = new SeatsCluster("effects-upgrade")) {
-            SeatsPartners partners = cluster.partners;
-            cluster.startAll(earlier);
+        try (SeatsService service = new SeatsService("effects-upgrade")) {
+            TestCluster cluster = service.cluster;
+            SeatsPartners partners = service.partners;
+            service.start(cluster.nodes(), earlier);
             partners.bankOpens = new CompletableFuture<>();
-            cluster.decide("/hold", SeatsCluster.form("A1", 600));
-            cluster.decide("/confirm", SeatsCluster.form("A1", 600));
+            service.decide("/hold", SeatsService.form("A1", 600));
+            service.decide("/confirm", SeatsService.form("A1", 600));
             cluster.await("the bank is called", () -> !partners.charges.isEmpty());
 
-            List<String> held = upgradeUnderLoad(cluster, current);
+            List<String> held = upgradeUnderLoad(service, current);
 
             int attempts = partners.charges.size();
-            cluster.lead(cluster.follower());
+            cluster.lead(cluster.awaitFollowerNode().replica());
             cluster.await("the bank is called again", () -> partners.charges.size() > attempts);
             partners.bankOpens.complete(null);
             partners.acceptConnections(true);
-            cluster.awaitDrained();
+            service.awaitDrained();
             assertThat(partners.charges).containsOnly(partners.charges.get(0));
             assertThat(partners.seats("SOLD")).containsExactly("A1");
             assertThat(partners.seats("HELD")).doesNotHaveDuplicates().containsAll(held);
@@ -55,7 +57,7 @@ class EffectsUpgradeIT {
                     .isSortedAccordingTo(Comparator.comparing(Row::until).thenComparing(Row::seat))
                     .noneMatch(row -> row.at().isBefore(row.until()));
             cluster.snapshot();
-            cluster.assertUndamaged();
+            service.assertUndamaged();
         }
     }
 
@@ -63,19 +65,20 @@ class EffectsUpgradeIT {
      * Both builds write to the read model in turns. Then the read model is down, so that events
      * wait while the last node is upgraded. Returns the seats whose holds were acknowledged.
      */
-    private static List<String> upgradeUnderLoad(SeatsCluster cluster, SeatsRelease current)
+    private static List<String> upgradeUnderLoad(SeatsService service, SeatsRelease current)
             throws SQLException {
-        Node last = cluster.nodes.get(2);
-        try (SeatsLoad load = new SeatsLoad(cluster, "B", false)) {
-            for (Node node : cluster.nodes.subList(0, 2)) {
-                cluster.replace(node, current);
-                leadAndDeliver(cluster, node, load);
-                leadAndDeliver(cluster, last, load);
+        TestCluster cluster = service.cluster;
+        Node last = cluster.nodes().get(2);
+        try (SeatsLoad load = new SeatsLoad(service, "B", false)) {
+            for (Node node : cluster.nodes().subList(0, 2)) {
+                service.replace(node, current);
+                leadAndDeliver(service, node, load);
+                leadAndDeliver(service, last, load);
                 cluster.snapshot();
             }
-            cluster.partners.acceptConnections(false);
+            service.partners.acceptConnections(false);
             load.awaitMore();
-            cluster.replace(last, current);
+            service.replace(last, current);
             load.awaitMore();
             cluster.snapshot();
             load.stop();
@@ -83,12 +86,12 @@ class EffectsUpgradeIT {
         }
     }
 
-    private static void leadAndDeliver(SeatsCluster cluster, Node node, SeatsLoad load) {
-        cluster.lead(node);
+    private static void leadAndDeliver(SeatsService service, Node node, SeatsLoad load) {
+        service.cluster.lead(node.replica());
         load.awaitMore();
         List<String> held = List.copyOf(load.held);
-        cluster.await(
+        service.cluster.await(
                 node.replica() + " writes to the read model",
-                () -> cluster.partners.seats("HELD").containsAll(held));
+                () -> service.partners.seats("HELD").containsAll(held));
     }
 }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.effects.SeatsPartners.Row;
 import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -25,49 +27,26 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SeatsFaultsIT {
     private static SeatsRelease release;
-    private static SeatsCluster cluster;
+    private static SeatsService service;
+    private static TestCluster cluster;
     private static SeatsPartners partners;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException, SQLException {
         release = SeatsRelease.second();
-        cluster = new SeatsCluster("seats-faults");
-        partners = cluster.partners;
-        cluster.startAll(release);
+        service = new SeatsService("seats-faults");
+        cluster = service.cluster;
+        partners = service.partners;
+        service.start(cluster.nodes(), release);
     }
 
     @AfterAll
-    static void end() {
-        if (cluster != null) cluster.close();
-    }
-
-    private static void restart(Node node) {
-        cluster.start(node, release);
-        cluster.awaitReady(node);
+    static void end() throws SQLException {
+        if (service != null) service.close();
     }
 
     @Test
     @Order(1)
-    @DisplayName("outbox O2: a kill during a call repeats the key, and the command is decided once")
-    void aKillDuringACallRepeatsTheKey() {
-        partners.bankOpens = new CompletableFuture<>();
-        cluster.decide("/hold", SeatsCluster.form("A1", 600));
-        cluster.decide("/confirm", SeatsCluster.form("A1", 600));
-        cluster.await("the bank is called", () -> !partners.charges.isEmpty());
-        Node killed = cluster.leader();
-
-        killed.kill();
-
-        cluster.await("the bank is called again", () -> partners.charges.size() > 1);
-        partners.bankOpens.complete(null);
-        cluster.awaitDrained();
-        assertThat(partners.charges).containsOnly(partners.charges.get(0));
-        assertThat(partners.seats("SOLD")).containsExactly("A1");
-        restart(killed);
-    }
-
-    @Test
-    @Order(2)
     @DisplayName("outbox O2: a leader that is paused in a transaction adds no row")
     void aPausedLeaderAddsNoRow() throws SQLException {
         Node paused;
@@ -75,7 +54,7 @@ class SeatsFaultsIT {
                 Statement statement = sql.createStatement()) {
             sql.setAutoCommit(false);
             statement.execute("LOCK TABLE seat_history IN EXCLUSIVE MODE");
-            cluster.decide("/hold", SeatsCluster.form("A2", 1));
+            service.decide("/hold", SeatsService.form("A2", 1));
             cluster.await(
                     "the leader is in its INSERT",
                     () ->
@@ -83,7 +62,7 @@ class SeatsFaultsIT {
                                             "wait_event_type = 'Lock' AND query LIKE 'INSERT INTO"
                                                     + " seat_history%'")
                                     > 0);
-            paused = cluster.leader();
+            paused = cluster.awaitLeaderNode();
             paused.pause();
         }
 
@@ -92,41 +71,44 @@ class SeatsFaultsIT {
                 () -> partners.seats("FREE").contains("A2"));
         paused.resume();
 
-        cluster.awaitReady(paused);
-        cluster.lead(paused);
-        cluster.awaitDrained();
-        assertThat(partners.seats("HELD")).containsExactly("A1", "A2");
+        service.awaitReady(paused);
+        cluster.lead(paused.replica());
+        service.awaitDrained();
+        assertThat(partners.seats("HELD")).containsExactly("A2");
         assertThat(partners.seats("FREE")).containsExactly("A2");
     }
 
     @Test
-    @Order(3)
-    @DisplayName("timers T2: each timer fires once and in order, through faults and a restore")
+    @Order(2)
+    @DisplayName(
+            "timers T2, outbox O2: each timer fires once and in order, through faults and a"
+                    + " restore; a kill during a call repeats the key")
     void eachTimerFiresOnceAndInOrder() {
         List<String> acknowledged = new ArrayList<>();
-        try (SeatsLoad load = new SeatsLoad(cluster, "B", false)) {
-            Node killed = cluster.leader();
-            killed.kill();
+        try (SeatsLoad load = new SeatsLoad(service, "B", false)) {
+            Node killed = killTheLeaderDuringACall();
             load.awaitMore();
-            restart(killed);
+            service.start(List.of(killed), release);
 
-            Node paused = cluster.leader();
+            Node paused = cluster.awaitLeaderNode();
             paused.pause();
             load.awaitMore();
             paused.resume();
-            cluster.awaitReady(paused);
+            service.awaitReady(paused);
 
             cluster.snapshot();
             cluster.snapshot();
-            Node wiped = cluster.follower();
-            cluster.wipe(wiped);
-            restart(wiped);
-            cluster.lead(wiped);
+            Node wiped = cluster.awaitFollowerNode();
+            cluster.killAndWipe(wiped.replica());
+            service.start(List.of(wiped), release);
+            cluster.lead(wiped.replica());
             load.awaitMore();
             load.stop();
             acknowledged.addAll(load.held);
         }
-        cluster.awaitDrained();
+        service.awaitDrained();
+        assertThat(partners.charges).containsOnly(partners.charges.get(0));
+        assertThat(partners.seats("SOLD")).containsExactly("A1");
         acknowledged.addAll(holdAndRestore());
 
         List<Row> fired = partners.rows("FREE");
@@ -138,17 +120,29 @@ class SeatsFaultsIT {
                 .isSortedAccordingTo(Comparator.comparing(Row::until).thenComparing(Row::seat))
                 .noneMatch(row -> row.at().isBefore(row.until()));
         assertANewTimerWaits();
-        cluster.assertUndamaged();
+        service.assertUndamaged();
+    }
+
+    private static Node killTheLeaderDuringACall() {
+        partners.bankOpens = new CompletableFuture<>();
+        service.decide("/hold", SeatsService.form("A1", 600));
+        service.decide("/confirm", SeatsService.form("A1", 600));
+        cluster.await("the bank is called", () -> !partners.charges.isEmpty());
+        Node killed = cluster.awaitLeaderNode();
+        killed.kill();
+        cluster.await("the bank is called again", () -> partners.charges.size() > 1);
+        partners.bankOpens.complete(null);
+        return killed;
     }
 
     /** The second hold is decided after every timer that is due by then. */
     private static void assertANewTimerWaits() {
-        cluster.decide("/hold", SeatsCluster.form("D1", 600));
-        cluster.decide("/hold", SeatsCluster.form("D2", 600));
+        service.decide("/hold", SeatsService.form("D1", 600));
+        service.decide("/hold", SeatsService.form("D2", 600));
         cluster.await(
                 "both timers wait",
                 () ->
-                        cluster.get(cluster.leader(), "/v1/status").at("/timers/count").asLong()
+                        cluster.awaitLeaderNode().get("/v1/status").at("/timers/count").asLong()
                                 == 2);
     }
 
@@ -159,24 +153,31 @@ class SeatsFaultsIT {
     private static List<String> holdAndRestore() {
         List<String> seats = IntStream.range(0, 10).mapToObj(i -> "C" + i).toList();
         for (int i = 0; i < seats.size(); i++) {
-            cluster.decide("/hold", SeatsCluster.form(seats.get(i), 600 - 10 * i));
+            service.decide("/hold", SeatsService.form(seats.get(i), 600 - 10 * i));
         }
-        cluster.ringfence(
-                "backup seats.backup --timeout 30s --url http://127.0.0.1:"
-                        + cluster.leader().httpPort());
-        cluster.nodes.forEach(cluster::wipe);
-        cluster.ringfence("restore seats.backup --group seats --replica r1 --data-dir r1");
-        cluster.startAll(release, "-Dringfence.clock-offset=3d");
+        Path backup = cluster.directory().resolve("seats.backup");
+        service.ringfence(
+                "backup", backup, "--timeout", "30s", "--url", url(cluster.awaitLeaderNode()));
+        cluster.killAll();
+        cluster.nodes().forEach(node -> cluster.killAndWipe(node.replica()));
+        Path data = cluster.node("r1").dataDirectory();
+        service.ringfence(
+                "restore", backup, "--group", "seats", "--replica", "r1", "--data-dir", data);
+        service.start(cluster.nodes(), release, "-Dringfence.clock-offset=3d");
         cluster.await(
                 "the read model is known to be from before the restore",
                 () ->
-                        cluster.get(cluster.leader(), "/v1/outboxes")
+                        cluster.awaitLeaderNode()
+                                .get("/v1/outboxes")
                                 .findValuesAsText("stopped")
                                 .contains("restored"));
-        cluster.ringfence(
-                "outbox accept history --timeout 30s --url http://127.0.0.1:"
-                        + cluster.follower().httpPort());
-        cluster.awaitDrained();
+        String follower = url(cluster.awaitFollowerNode());
+        service.ringfence("outbox", "accept", "history", "--timeout", "30s", "--url", follower);
+        service.awaitDrained();
         return seats;
+    }
+
+    private static String url(Node node) {
+        return "http://127.0.0.1:" + node.httpPort();
     }
 }

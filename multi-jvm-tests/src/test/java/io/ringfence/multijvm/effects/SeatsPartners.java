@@ -37,12 +37,15 @@ final class SeatsPartners implements AutoCloseable {
     private final OwnDatabase postgres;
     private final String url;
 
+    /** Stays open, because each new connection costs a process and a login. */
+    private final Connection reader;
+
     SeatsPartners(Path data) throws IOException, InterruptedException, SQLException {
         postgres = new OwnDatabase(data);
         administer("CREATE DATABASE seats");
         url = postgres.database().address().replaceFirst("/[^/]*$", "/seats");
-        try (Connection sql = connect();
-                Statement statement = sql.createStatement()) {
+        reader = connect();
+        try (Statement statement = reader.createStatement()) {
             statement.execute(
                     Files.readString(
                             SeatsRelease.EXAMPLE.resolve("src/main/resources/schema.sql")));
@@ -88,8 +91,7 @@ final class SeatsPartners implements AutoCloseable {
 
     /** How many sessions meet that condition on {@code pg_stat_activity}. */
     long sessions(String condition) {
-        try (Connection sql = connect();
-                Statement statement = sql.createStatement();
+        try (Statement statement = reader.createStatement();
                 ResultSet found =
                         statement.executeQuery(
                                 "SELECT count(*) FROM pg_stat_activity WHERE " + condition)) {
@@ -102,8 +104,7 @@ final class SeatsPartners implements AutoCloseable {
 
     /** The rows with that status, in the order in which they were written. */
     List<Row> rows(String status) {
-        try (Connection sql = connect();
-                Statement statement = sql.createStatement();
+        try (Statement statement = reader.createStatement();
                 ResultSet found =
                         statement.executeQuery(
                                 "SELECT seat, status, held_until, changed_at FROM seat_history"
@@ -128,10 +129,11 @@ final class SeatsPartners implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws SQLException {
         bankOpens.complete(null);
         bank.stop(0);
         threads.shutdown();
+        reader.close();
         postgres.close();
     }
 }

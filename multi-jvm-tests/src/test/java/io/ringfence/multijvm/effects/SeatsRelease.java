@@ -2,11 +2,9 @@ package io.ringfence.multijvm.effects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.NodeProcess;
-import io.ringfence.multijvm.harness.TestCluster;
-import io.ringfence.multijvm.machines.ShopRelease;
 import io.ringfence.multijvm.upgrades.ReleasedBuild;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A release of {@code examples/seats}, compiled against a build of Ringfence. */
-record SeatsRelease(String classPath) {
+record SeatsRelease(Path jar, Path classes) {
     static final Path EXAMPLE = Path.of("..", "examples", "seats").toAbsolutePath().normalize();
     private static final Path SOURCES = EXAMPLE.resolve("src/main/java/seats");
     private static final Path FIRST = Path.of("src", "test", "releases", "seats", "seats");
@@ -65,14 +63,6 @@ record SeatsRelease(String classPath) {
 
     private static SeatsRelease compile(String name, Path jar, List<Path> sources)
             throws IOException {
-        Path classes = Path.of("target", "releases", "seats-" + name).toAbsolutePath();
-        TestCluster.delete(classes);
-        ShopRelease.compile(sources, jar, Files.createDirectories(classes));
-        return new SeatsRelease(
-                String.join(
-                        File.pathSeparator,
-                        jar.toString(),
-                        classes.toString(),
-                        EXAMPLE.resolve("src/main/resources").toString()));
+        return new SeatsRelease(jar, Application.compile("seats-" + name, jar, sources));
     }
 }

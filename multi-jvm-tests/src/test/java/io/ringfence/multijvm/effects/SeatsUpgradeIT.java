@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.harness.BuildsAhead;
 import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.upgrades.ReleasedBuild;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,7 +23,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("release")
 class SeatsUpgradeIT {
-    private static SeatsCluster cluster;
+    private static SeatsService service;
+    private static TestCluster cluster;
     private static SeatsPartners partners;
 
     @BuildsAhead.Build
@@ -32,18 +35,19 @@ class SeatsUpgradeIT {
     @BeforeAll
     static void start() throws IOException, InterruptedException, SQLException {
         SeatsRelease first = SeatsRelease.first(released().jar());
-        cluster = new SeatsCluster("seats-upgrade");
-        partners = cluster.partners;
-        cluster.startAll(first);
+        service = new SeatsService("seats-upgrade");
+        cluster = service.cluster;
+        partners = service.partners;
+        service.start(cluster.nodes(), first);
     }
 
     @AfterAll
-    static void end() {
-        if (cluster != null) cluster.close();
+    static void end() throws SQLException {
+        if (service != null) service.close();
     }
 
     private static int holdForAnn(String seat) {
-        return cluster.decide("/hold", "customer=Ann&seconds=1&seat=" + seat);
+        return service.decide("/hold", "customer=Ann&seconds=1&seat=" + seat);
     }
 
     @Test
@@ -54,10 +58,10 @@ class SeatsUpgradeIT {
         holdForAnn("A2");
         cluster.snapshot();
         holdForAnn("A3");
-        try (SeatsLoad load = new SeatsLoad(cluster, "B", false)) {
-            for (Node node : cluster.nodes) {
-                cluster.replace(node, second);
-                cluster.lead(node);
+        try (SeatsLoad load = new SeatsLoad(service, "B", false)) {
+            for (Node node : cluster.nodes()) {
+                service.replace(node, second);
+                cluster.lead(node.replica());
                 load.awaitMore();
                 cluster.snapshot();
             }
@@ -66,9 +70,9 @@ class SeatsUpgradeIT {
                     .as("the index counts the holds of the first release")
                     .isEqualTo(409);
 
-            assertThat(cluster.decide("/schedule-holds", "")).isEqualTo(200);
+            assertThat(service.decide("/schedule-holds", "")).isEqualTo(200);
             load.stop();
-            cluster.awaitDrained();
+            service.awaitDrained();
             assertThat(partners.seats("FREE"))
                     .doesNotHaveDuplicates()
                     .contains("A1", "A2", "A3")
@@ -76,7 +80,7 @@ class SeatsUpgradeIT {
                     .containsAll(load.held);
         }
         cluster.snapshot();
-        cluster.assertUndamaged();
+        service.assertUndamaged();
     }
 
     @Test
@@ -86,25 +90,24 @@ class SeatsUpgradeIT {
     void eachBookingIsInTheTableOnce() throws IOException, SQLException {
         SeatsRelease third = SeatsRelease.third();
         partners.acceptConnections(false);
-        try (SeatsLoad load = new SeatsLoad(cluster, "C", true)) {
-            for (Node node : cluster.nodes) {
-                cluster.replace(node, third);
+        try (SeatsLoad load = new SeatsLoad(service, "C", true)) {
+            for (Node node : cluster.nodes()) {
+                service.replace(node, third);
                 load.awaitMore();
                 cluster.snapshot();
             }
-            Node wiped = cluster.follower();
-            cluster.wipe(wiped);
-            cluster.start(wiped, third);
-            cluster.awaitReady(wiped);
+            Node wiped = cluster.awaitFollowerNode();
+            cluster.killAndWipe(wiped.replica());
+            service.start(List.of(wiped), third);
             load.stop();
-            String list = "outbox list --timeout 30s --url http://127.0.0.1:" + wiped.httpPort();
-            assertThat(cluster.ringfence(list))
+            String url = "http://127.0.0.1:" + wiped.httpPort();
+            assertThat(service.ringfence("outbox", "list", "--timeout", "30s", "--url", url))
                     .contains("outbox history: attempt", "not currently accepting connections");
 
             partners.acceptConnections(true);
-            cluster.lead(wiped);
+            cluster.lead(wiped.replica());
 
-            cluster.awaitDrained();
+            service.awaitDrained();
             assertThat(load.confirmed).isNotEmpty();
             assertThat(partners.seats("SOLD"))
                     .doesNotHaveDuplicates()
@@ -113,6 +116,6 @@ class SeatsUpgradeIT {
                     .hasSize(Set.copyOf(partners.charges).size());
             assertThat(partners.seats("HELD")).doesNotHaveDuplicates().containsAll(load.held);
         }
-        cluster.assertUndamaged();
+        service.assertUndamaged();
     }
 }

@@ -54,8 +54,7 @@ class AnyMomentSoakIT {
                 Report.time("seed %d, kill %d of %d".formatted(SEED, kill, KILLS), silence, SERVES);
             }
             Tally tally = load.stop();
-            tally.verify(
-                    cluster.node(cluster.awaitConverged(TestCluster.FORMING).replica()).client());
+            tally.verify(cluster);
         } finally {
             hog.interrupt();
         }

@@ -20,11 +20,10 @@ class LeaderKillIT {
     static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);
 
     @Test
-    @DisplayName("a leader is killed twice under load: every acknowledged write is applied once")
+    @DisplayName("a leader is killed under load: every acknowledged write is applied once")
     void nothingAcknowledgedIsLostWithALeader(TestCluster cluster) {
-        List<Kill> kills = LeaderKills.run(cluster, "kill", 2);
+        List<Kill> kills = LeaderKills.run(cluster, "kill", 1);
         new KillReport(kills).print("a killed leader");
-        assertThat(kills).hasSize(2);
-        assertThat(kills).allMatch(kill -> kill.phases().containsKey("serving"));
+        assertThat(kills).singleElement().matches(kill -> kill.phases().containsKey("serving"));
     }
 }

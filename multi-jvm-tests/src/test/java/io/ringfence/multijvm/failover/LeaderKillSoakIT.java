@@ -2,9 +2,9 @@ package io.ringfence.multijvm.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -26,20 +26,14 @@ class LeaderKillSoakIT {
             "a leader is killed repeatedly under load: every acknowledged write is applied once")
     void nothingAcknowledgedIsLostWithTenLeaders(String profile) {
         ClusterPlan plan = ClusterPlan.three("soak-" + profile).withProfile(profile);
-        try (TestCluster cluster = TestCluster.start(plan)) {
-            List<Kill> kills = kill(cluster, profile);
-            KillReport report = new KillReport(kills);
-            report.print("profile " + profile);
-            assertThat(kills).hasSize(KILLS);
-            Report.time("median outage", report.outage(50), MEDIAN_TARGET);
-        }
-    }
-
-    private static List<Kill> kill(TestCluster cluster, String profile) {
-        try {
-            return LeaderKills.run(cluster, "soak-" + profile, KILLS);
-        } catch (RuntimeException | AssertionError e) {
-            throw cluster.withLogs(e);
-        }
+        ClusterExtension.run(
+                plan,
+                cluster -> {
+                    List<Kill> kills = LeaderKills.run(cluster, "soak-" + profile, KILLS);
+                    KillReport report = new KillReport(kills);
+                    report.print("profile " + profile);
+                    assertThat(kills).hasSize(KILLS);
+                    Report.time("median outage", report.outage(50), MEDIAN_TARGET);
+                });
     }
 }

@@ -52,11 +52,10 @@ final class LeaderKills {
             }
             stopOthers.run();
             Tally tally = load.stop();
-            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
+
             Report.line("%s: %s", prefix, tally);
             assertThat(tally.acknowledged()).hasSizeGreaterThan(kills * WRITES_BETWEEN);
-            tally.verify(cluster.node(leader.replica()).client());
-            tally.verifyEpochsDoNotOverlap();
+            tally.verify(cluster);
         }
         return story.kills;
     }
@@ -70,10 +69,7 @@ final class LeaderKills {
         Node back = cluster.node(old.replica());
         long welcomes = back.welcomes();
         cluster.start(old.replica());
-        cluster.await(
-                old.replica() + " is back and follows",
-                TestCluster.FORMING,
-                () -> cluster.node(old.replica()).view().filter(this::follows).isPresent());
+        cluster.awaitBack(old.replica(), TestCluster.FORMING);
         // A node follows before it is an Akka member. Akka would see the next kill as the loss of a
         // majority.
         cluster.await("it is a member", TestCluster.FORMING, () -> back.welcomes() > welcomes);
@@ -104,15 +100,5 @@ final class LeaderKills {
         }
         phases.put("the rest", outage.toMillis() - before);
         return phases;
-    }
-
-    /**
-     * Under load no replica is ever fully caught up, so this checks for progress since the kill.
-     */
-    private boolean follows(ReplicaView view) {
-        return cluster.leader()
-                .filter(l -> l.servingEpoch() == view.servingEpoch())
-                .filter(l -> view.lastEpoch() == l.lastEpoch())
-                .isPresent();
     }
 }

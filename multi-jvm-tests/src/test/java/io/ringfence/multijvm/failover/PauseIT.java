@@ -2,12 +2,11 @@ package io.ringfence.multijvm.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
-import io.ringfence.multijvm.harness.Registry.Value;
+import io.ringfence.multijvm.harness.PausedReads;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
@@ -68,17 +67,15 @@ class PauseIT {
                                     .allMatch(n -> misses(n, home) > missed.get(n)));
             other.put("fresh", "new").done();
             calls.join();
-            List<CompletableFuture<Answer<Value>>> reads = readAtTheDoor(home);
+            PausedReads reads = new PausedReads(home, "fresh", "linearizable");
 
             cluster.resume(old.replica());
             assertNothingStale(old, writes, other);
-            reads.forEach(read -> assertNotStale(read.join()));
+            reads.assertNotStale("new");
             load.awaitMore(50, TestCluster.FAILOVER);
             Tally tally = load.stop();
             Report.line("leader paused: %s", tally);
-            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
-            tally.verify(cluster.node(leader.replica()).client());
-            tally.verifyEpochsDoNotOverlap();
+            tally.verify(cluster);
         }
         assertThat(cluster.downings(home)).isEqualTo(downings);
         assertThat(home.joinings()).as("new actor systems").isEqualTo(joinings);
@@ -107,13 +104,6 @@ class PauseIT {
         return new Attempt(key, value, "paused", client.put(key, value), sent, System.nanoTime());
     }
 
-    private static List<CompletableFuture<Answer<Value>>> readAtTheDoor(Node home) {
-        NodeClient client = home.client().within(TIMEOUT);
-        return IntStream.range(0, ASKED_WHILE_PAUSED)
-                .mapToObj(i -> CompletableFuture.supplyAsync(() -> client.get("fresh")))
-                .toList();
-    }
-
     /** A request sent to the paused leader completes in a later epoch, or reports a failure. */
     private static void assertNothingStale(
             ReplicaView old, List<CompletableFuture<Attempt>> asked, NodeClient other) {
@@ -124,33 +114,26 @@ class PauseIT {
         tally.verify(other);
     }
 
-    private static void assertNotStale(Answer<Value> read) {
-        if (read instanceof Answer.Done<Value> done) {
-            assertThat(done.value().text()).isEqualTo("new");
-        } else {
-            assertThat(read.isRejected(404)).isFalse();
-        }
-    }
-
+    /**
+     * The leader's node has no quorum during the restart, and leaves its cluster if that lasts a
+     * minute. So only {@code PausedNodeTest} asserts that the restarted node joins the old cluster.
+     */
     @Test
     @DisplayName(
             "a node restarts while another is paused: writes do not wait for the margin, and the"
                     + " paused node rejoins by itself, in the same process")
     void aRestartDoesNotWaitForAPausedNode(TestCluster cluster) {
         ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
-        Node home = cluster.node(leader.replica());
         Node paused = cluster.others(leader.replica()).get(0);
         Node restarted = cluster.others(leader.replica()).get(1);
         long pid = paused.process().pid();
         long joinings = paused.joinings();
-        long joiningsOfLeader = home.joinings();
 
         cluster.pause(paused.replica());
         cluster.stop(restarted.replica());
         cluster.start(restarted.replica());
         cluster.awaitBack(restarted.replica(), TestCluster.FORMING);
         awaitWritten(cluster, restarted, "while/away", "written by two");
-        assertThat(home.joinings()).isEqualTo(joiningsOfLeader);
 
         cluster.resume(paused.replica());
         cluster.await(

@@ -4,15 +4,12 @@ import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.history.Call;
 import io.ringfence.multijvm.harness.history.Guard;
 import io.ringfence.multijvm.harness.load.ServiceGateway;
+import io.ringfence.multijvm.harness.load.Workers;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /** A service without a replica that writes at a fixed rate, without waiting for outcomes. */
 final class ServiceLoad implements AutoCloseable {
@@ -24,8 +21,7 @@ final class ServiceLoad implements AutoCloseable {
     private final TestCluster cluster;
     private final ServiceGateway gateway;
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
-    private final ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
-    private final ExecutorService writers = Executors.newCachedThreadPool();
+    private final Workers workers = new Workers();
 
     /**
      * @param jvm options of the service's JVM
@@ -38,8 +34,7 @@ final class ServiceLoad implements AutoCloseable {
     /** Waits until the service has joined, and starts the load. */
     void begin() {
         cluster.await("the service writes", TestCluster.FORMING, this::write);
-        pace.scheduleAtFixedRate(
-                () -> writers.execute(this::write), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        workers.start(1, INTERVAL, (worker, number) -> workers.execute(this::write));
     }
 
     private boolean write() {
@@ -53,7 +48,8 @@ final class ServiceLoad implements AutoCloseable {
      * The time from {@code nanos} until a write sent after it is acknowledged. Blocks until then.
      */
     Duration outageSince(long nanos) {
-        cluster.await(
+        workers.await(
+                cluster,
                 "a write of the service is acknowledged",
                 TestCluster.FAILOVER,
                 () -> firstAcknowledgedSince(nanos).isPresent());
@@ -81,13 +77,12 @@ final class ServiceLoad implements AutoCloseable {
     /** Waits until one more write is acknowledged, and stops sending. */
     void stop() {
         outageSince(System.nanoTime());
-        pace.shutdownNow();
+        workers.stop();
     }
 
     @Override
     public void close() {
-        pace.shutdownNow();
-        writers.shutdown();
+        workers.close();
         gateway.close();
     }
 }

@@ -2,25 +2,21 @@ package io.ringfence.multijvm.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.Signal;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.sample.BusyGroups;
 import java.io.File;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +27,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("soak")
 class BusyGroupsSoakIT {
-    private static final Path DIRECTORY =
-            Path.of("target", "multi-jvm", "busy-groups").toAbsolutePath();
     private static final Duration PAUSED = Duration.ofSeconds(Long.getLong("groups.seconds", 600));
     private static final int SAMPLES = 20;
     private static final int GROUPS = 12;
@@ -45,10 +39,9 @@ class BusyGroupsSoakIT {
     /** PostgreSQL grows its log up to max_wal_size, and beyond that during a checkpoint. */
     private static final long WAL_BYTES_MAX = (256 + 64) * MIB;
 
-    private final List<Node> places =
-            Stream.of("r1", "r2", "r3").map(replica -> new Node(replica, DIRECTORY)).toList();
-    private final List<ManyGroupsNode> nodes =
-            places.stream().map(place -> new ManyGroupsNode(place, places)).toList();
+    private final TestCluster cluster =
+            TestCluster.prepare(ClusterPlan.three("busy-groups").withProfile("default"));
+    private final List<Node> nodes = cluster.nodes();
 
     /** One group as a node reports it. */
     private record Seen(long written, long fired, boolean outboxFull, boolean timersFull) {}
@@ -56,23 +49,23 @@ class BusyGroupsSoakIT {
     /** The data directory consists of the data and of PostgreSQL's write-ahead log. */
     private record Sample(long heapBytes, long dataBytes, long walBytes, List<Seen> groups) {}
 
-    @BeforeEach
     @AfterEach
     void end() {
-        ProcessSet.below(DIRECTORY).end();
-        places.forEach(place -> TestCluster.delete(place.dataDirectory()));
+        cluster.close();
     }
 
     @Test
     void heapAndDiskLevelOff() {
-        TestCluster.delete(DIRECTORY);
-        nodes.forEach(n -> n.start(BusyGroups.class, GROUPS, PAUSE_MILLIS, List.of("-Xmx512m")));
-        ManyGroupsNode paused = nodes.get(2);
-        await(
+        Application busy =
+                Application.of(
+                        BusyGroups.class, n -> List.of(n.dataDirectory(), GROUPS, PAUSE_MILLIS));
+        nodes.forEach(node -> cluster.start(node.replica(), busy, "-Xmx512m"));
+        Node paused = nodes.get(2);
+        cluster.await(
                 "all groups take writes",
                 () -> groups(paused).stream().allMatch(g -> g.written() > 0));
 
-        paused.place().process().send(Signal.STOP);
+        paused.pause();
         List<List<Sample>> curves = List.of(new ArrayList<>(), new ArrayList<>());
         long begunNanos = System.nanoTime();
         Report.line(
@@ -81,15 +74,15 @@ class BusyGroupsSoakIT {
         for (int i = 1; i <= SAMPLES; i++) {
             Duration due = PAUSED.multipliedBy(i).dividedBy(SAMPLES);
             Duration left = due.minusNanos(System.nanoTime() - begunNanos);
-            assertThat(Await.holds(left, this::oneHasExited)).as(this::describe).isFalse();
+            assertThat(Await.holds(left, this::oneHasExited)).as(cluster::describe).isFalse();
             for (int n = 0; n < curves.size(); n++) curves.get(n).add(sample(nodes.get(n), due));
         }
 
-        paused.place().process().send(Signal.CONT);
+        paused.resume();
         List<Seen> ahead = groups(nodes.get(0));
-        await("the follower catches up", () -> hasWritten(groups(paused), ahead, 0));
+        cluster.await("the follower catches up", () -> hasWritten(groups(paused), ahead, 0));
         nodes.forEach(node -> sample(node, Duration.ofNanos(System.nanoTime() - begunNanos)));
-        assertThat(oneHasExited()).as(this::describe).isFalse();
+        assertThat(oneHasExited()).as(cluster::describe).isFalse();
         curves.forEach(BusyGroupsSoakIT::assertLevelsOff);
     }
 
@@ -120,15 +113,15 @@ class BusyGroupsSoakIT {
                 .allMatch(g -> now.get(g).written() >= before.get(g).written() + more);
     }
 
-    private Sample sample(ManyGroupsNode node, Duration at) {
-        long heapBytes = Long.parseLong(words(node, "heap").get(0));
-        long diskBytes = bytes(node.place().dataDirectory().toFile());
-        long walBytes = bytes(node.place().dataDirectory().resolve("postgres/pg_wal").toFile());
+    private Sample sample(Node node, Duration at) {
+        long heapBytes = Long.parseLong(node.process().ask("heap"));
+        long diskBytes = bytes(node.dataDirectory().toFile());
+        long walBytes = bytes(node.dataDirectory().resolve("postgres/pg_wal").toFile());
         Sample sample = new Sample(heapBytes, diskBytes - walBytes, walBytes, groups(node));
         Report.line(
                 "%4d | %s | %4d | %5d | %4d | %7d",
                 at.toSeconds(),
-                node.place().replica(),
+                node.replica(),
                 heapBytes / MIB,
                 diskBytes / MIB,
                 walBytes / MIB,
@@ -143,8 +136,8 @@ class BusyGroupsSoakIT {
         return Stream.of(children).mapToLong(BusyGroupsSoakIT::bytes).sum();
     }
 
-    private List<Seen> groups(ManyGroupsNode node) {
-        return words(node, "groups").stream()
+    private List<Seen> groups(Node node) {
+        return Stream.of(node.process().ask("groups").split(" ", -1))
                 .map(word -> word.split(":", -1))
                 .map(
                         parts ->
@@ -156,21 +149,7 @@ class BusyGroupsSoakIT {
                 .toList();
     }
 
-    private List<String> words(ManyGroupsNode node, String topic) {
-        return node.ask(topic).orElseThrow(() -> new AssertionError("no answer\n" + describe()));
-    }
-
     private boolean oneHasExited() {
-        return places.stream().anyMatch(place -> !place.process().isAlive());
-    }
-
-    private void await(String what, BooleanSupplier condition) {
-        Await.until(what, TestCluster.FORMING, condition, this::describe);
-    }
-
-    private String describe() {
-        return places.stream()
-                .map(place -> place.process().lastLines(15))
-                .collect(Collectors.joining("\n"));
+        return !nodes.stream().allMatch(Node::isRunning);
     }
 }

@@ -45,7 +45,6 @@ class ExistingClusterIT {
         build.keySet().removeIf(name -> name.endsWith(".java") || name.endsWith(".conf"));
         project.write(build);
         project.write(page.takeFiles());
-        LocalRepository.makeOnce();
         assertThat(project.build(page.takeCommand())).contains("BUILD SUCCESS");
         terminals.start(Map.of("till", page.takeCommand()));
         Map<String, String> members = new TreeMap<>();

@@ -27,11 +27,11 @@ final class LocalRepository {
     private static final Path ROOT = TARGET.resolve("local-repository");
     private static final Path CHECKOUT = TARGET.resolve("checkout");
 
-    /** The build output that is reused. Everything else is built again, above all the jars. */
+    /** The build output that is reused. The jars of the modules are built again. */
     private static final Set<String> COMPILED = Set.of("classes");
 
-    /** The build that runs these tests compiles the sources, and checks their layout. */
-    private static final String COMPILED_BEFORE = " -Dmaven.main.skip -Dspotless.check.skip";
+    /** The build that runs these tests has compiled the sources, and made the application's jar. */
+    private static final String BUILT_BEFORE = " -Dmaven.main.skip -Dapplication.keep";
 
     private static final Duration BUILD = Duration.ofMinutes(15);
 
@@ -47,7 +47,7 @@ final class LocalRepository {
         delete(CHECKOUT);
         copy(Path.of("..").toAbsolutePath().normalize(), CHECKOUT);
         try {
-            run(INSTALL + COMPILED_BEFORE, CHECKOUT, "install").succeeds(BUILD);
+            run(INSTALL + BUILT_BEFORE, CHECKOUT, "install").succeeds(BUILD);
             made = true;
         } finally {
             delete(CHECKOUT);

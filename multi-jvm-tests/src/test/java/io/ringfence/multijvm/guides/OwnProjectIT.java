@@ -1,7 +1,10 @@
 package io.ringfence.multijvm.guides;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.app.command.Console;
+import io.ringfence.app.command.RingfenceCommand;
 import io.ringfence.http.Chromium;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClientAccess;
@@ -12,7 +15,9 @@ import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Terminal;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -41,23 +47,19 @@ class OwnProjectIT {
     private final Map<String, Integer> ports = new TreeMap<>();
     private final Map<String, Integer> operators = new TreeMap<>();
     private final Map<String, Terminal> nodes = new TreeMap<>();
-    private int asked;
+    private Chromium browser;
 
     @AfterEach
-    void end() {
+    void end() throws IOException {
         nodes.values().forEach(Terminal::kill);
         ProcessSet.below(root.toAbsolutePath()).end();
+        if (browser != null) browser.close();
     }
 
     private void build() throws IOException {
-        new TutorialProject(root).copy(SOURCES);
-        LocalRepository.makeOnce();
-        Terminal maven =
-                LocalRepository.run(
-                        "mvn -q compile dependency:copy-dependencies -DincludeScope=runtime",
-                        root,
-                        "build");
-        assertThat(maven.exitCode(TIMEOUT)).as(maven::output).isZero();
+        TutorialProject project = new TutorialProject(root);
+        project.copy(SOURCES);
+        project.build("mvn -q compile dependency:copy-dependencies -DincludeScope=runtime");
     }
 
     private void start(String replica) {
@@ -72,27 +74,20 @@ class OwnProjectIT {
         nodes.put(replica, Terminal.run(line.toString(), root, replica));
     }
 
-    /** Runs {@code ./ringfence} for a group against a replica's node, and returns the output. */
-    private String ringfence(String replica, String group, String words) {
-        Terminal command = command(replica, group, words);
-        assertThat(command.exitCode())
-                .as(() -> command.output() + nodes.get(replica).output())
+    /** Runs a command in this JVM for a group against a replica's node, and returns the output. */
+    private String ringfence(String replica, String group, String... words) {
+        String url = "http://127.0.0.1:" + operators.get(replica) + "/groups/" + group;
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(output, true, UTF_8);
+        String[] arguments =
+                Stream.concat(Stream.of(words), Stream.of("--timeout", "30s", "--url", url))
+                        .toArray(String[]::new);
+        assertThat(RingfenceCommand.execute(new Console(out, out), Map.of(), arguments))
+                .as(() -> output.toString(UTF_8) + nodes.get(replica).output())
                 .isZero();
-        return command.output();
+        return output.toString(UTF_8);
     }
 
-    private Terminal command(String replica, String group, String words) {
-        String url = " --url http://127.0.0.1:" + operators.get(replica) + "/groups/" + group;
-        return run(words + " --timeout 30s" + url);
-    }
-
-    private Terminal run(String words) {
-        String options = String.join(" ", SharedClasses.options());
-        String line = "java " + options + " -jar " + NodeProcess.jar() + " " + words;
-        return Terminal.run(line, root, "command-" + ++asked);
-    }
-
-    /** Polls over HTTP, because each command costs a JVM. */
     private void awaitHealthy(String replica, String group) {
         NodeClient client = NodeClient.at(operators.get(replica), ClientAccess.of(List.of()));
         String ready = "/groups/" + group + "/health/ready";
@@ -117,13 +112,12 @@ class OwnProjectIT {
     private void look(String replica, String group, String shown, String picture) throws Exception {
         Optional<Path> program = Chromium.executable();
         if (program.isEmpty()) return;
-        try (Chromium browser = Chromium.start(program.get())) {
-            browser.setViewport(1_100, 1_400, "light");
-            browser.open("http://127.0.0.1:" + operators.get(replica) + "/groups/" + group + "/");
-            browser.await("document.body?.innerText.includes('" + shown + "')");
-            Files.createDirectories(PICTURES);
-            Files.write(PICTURES.resolve(picture + ".png"), browser.screenshot());
-        }
+        if (browser == null) browser = Chromium.start(program.get());
+        browser.setViewport(1_100, 1_400, "light");
+        browser.open("http://127.0.0.1:" + operators.get(replica) + "/groups/" + group + "/");
+        browser.await("document.body?.innerText.includes('" + shown + "')");
+        Files.createDirectories(PICTURES);
+        Files.write(PICTURES.resolve(picture + ".png"), browser.screenshot());
     }
 
     @Test
@@ -140,10 +134,11 @@ class OwnProjectIT {
             awaitHealthy(replica, "tools");
         }
         ringfence("r1", "orders", "health");
-        assertThat(ringfence("r1", "tools", "put saw sharp")).contains("stored saw");
-        assertThat(ringfence("r2", "tools", "get saw")).contains("sharp");
-        assertThat(ringfence("r3", "orders", "backup orders.backup")).contains("group orders");
-        assertThat(ringfence("r1", "tools", "transfer --to r2")).contains("r2 leads");
+        assertThat(ringfence("r1", "tools", "put", "saw", "sharp")).contains("stored saw");
+        assertThat(ringfence("r2", "tools", "get", "saw")).contains("sharp");
+        String backup = root.resolve("orders.backup").toString();
+        assertThat(ringfence("r3", "orders", "backup", backup)).contains("group orders");
+        assertThat(ringfence("r1", "tools", "transfer", "--to", "r2")).contains("r2 leads");
         look("r1", "tools", "Healthy: 3 of 3 replicas", "healthy");
 
         String lost = leader("r1", "orders");
@@ -152,14 +147,16 @@ class OwnProjectIT {
         look(other, "orders", "replicas", "failover");
         awaitHealthy(other, "orders");
         awaitHealthy(other, "tools");
-        assertThat(ringfence(other, "tools", "get saw")).contains("sharp");
+        assertThat(ringfence(other, "tools", "get", "saw")).contains("sharp");
         look(other, "orders", "Degraded: 2 of 3 replicas", "degraded");
 
         start(lost);
         awaitHealthy(lost, "orders");
         nodes.values().forEach(Terminal::end);
-        Terminal restored =
-                run("restore orders.backup --group orders --replica r1 --data-dir again");
+        String restore =
+                "java %s -jar %s restore orders.backup --group orders --replica r1 --data-dir again"
+                        .formatted(String.join(" ", SharedClasses.options()), NodeProcess.jar());
+        Terminal restored = Terminal.run(restore, root, "restore");
         assertThat(restored.exitCode()).as(restored::output).isZero();
     }
 }

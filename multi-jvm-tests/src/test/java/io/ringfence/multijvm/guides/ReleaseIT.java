@@ -23,6 +23,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The output of {@code scripts/release}, and an external project that depends on it. */
 @Tag("release")
@@ -31,7 +33,16 @@ class ReleaseIT {
     private static final String SOURCES = "https://example.org/ringfence.git";
     private static final List<String> POMS = List.of("bom", "parent");
     private static final List<String> JARS =
-            List.of("api", "protocol", "persistence", "node", "http", "client", "app", "testkit");
+            List.of(
+                    "api",
+                    "protocol",
+                    "persistence",
+                    "node",
+                    "http",
+                    "client",
+                    "app",
+                    "testkit",
+                    "spring-boot-starter");
     private static final Duration BUILD = Duration.ofMinutes(30);
     private static final Path RELEASED = Path.of("target", "release").toAbsolutePath();
 
@@ -108,7 +119,9 @@ class ReleaseIT {
                     .content()
                     .contains("<name>", "<description>")
                     .doesNotContain("SNAPSHOT");
-            assertThat(entries(file(module, ".jar"))).noneMatch(e -> e.endsWith("Test.class"));
+            assertThat(entries(file(module, ".jar")))
+                    .filteredOn(entry -> entry.endsWith("Test.class"))
+                    .isSubsetOf("io/ringfence/spring/RingfenceTest.class");
         }
         assertThat(entries(file("node", "-sources.jar"))).contains("io/ringfence/ReplicaHost.java");
         assertThat(entries(file("node", "-javadoc.jar"))).contains("io/ringfence/ReplicaHost.html");
@@ -129,34 +142,34 @@ class ReleaseIT {
                 .allMatch(group -> group.equals("io.ringfence") || group.contains(".akka"));
     }
 
-    private void copyTheExample() throws IOException {
-        new TutorialProject(project).copy(Path.of("../examples/spring-boot"));
+    private void copyTheExample(String boot) throws IOException {
+        SpringProject.write(project, boot);
         for (String build : List.of("pom.xml", "build.gradle")) {
             Path file = project.resolve(build);
             Files.writeString(file, Files.readString(file).replaceAll("[\\d.]+-SNAPSHOT", VERSION));
         }
     }
 
-    @Test
-    @DisplayName("Spring Boot, built by Maven: health, metrics, and a request during the shutdown")
-    void aSpringApplicationHasAReplica() throws IOException {
-        copyTheExample();
+    /** {@link SpringExampleIT} has the version of the example. */
+    @ParameterizedTest
+    @ValueSource(strings = {"3.3.13", "4.2.1"})
+    void everyModuleWorksWithTheBomOfSpringBoot(String boot) throws IOException {
+        copyTheExample(boot);
         Path repository = LocalRepository.with(RELEASED.resolve("repository/io/ringfence"));
-        LocalRepository.run(repository, "mvn package", project, "build").succeeds(BUILD);
-        String jar = "java -jar target/orders-1.jar --orders.voters=r1,r2";
-        int seed = Ports.free();
-        try (SpringNode first = new SpringNode(project, jar, "r1", seed, seed)) {
-            assertThat(first.awaitReadiness(503)).contains("OUT_OF_SERVICE", "reason");
-            try (SpringNode second = new SpringNode(project, jar, "r2", Ports.free(), seed)) {
-                assertThat(first.awaitReadiness(200)).contains("serving in epoch");
-                second.awaitReadiness(200);
-                assertThat(second.order(() -> {})).contains("{\"value\":1}");
-                assertThat(second.metrics()).contains("ringfence_commit_index{group=\"orders\"");
-                assertThat(first.order(first::beginShutdown)).contains("{\"value\":2}");
-                first.awaitEnd();
-                assertThat(project.resolve("data/r2/postgres/postmaster.pid")).exists();
-                assertThat(project.resolve("data/r1/postgres/postmaster.pid")).doesNotExist();
-            }
+        // So that these versions of the libraries have to unpack PostgreSQL.
+        String binaries =
+                " '-Dringfence.embedded-postgres.binaries-directory=%s'"
+                        .formatted(project.resolve("binaries"));
+        LocalRepository.run(repository, "mvn package" + binaries, project, "build").succeeds(BUILD);
+        assertServes(SpringProject.JAR);
+    }
+
+    private void assertServes(String command) {
+        try (SpringNode node = new SpringNode(project, command, "r1", Ports.free())) {
+            assertThat(node.awaitReadiness(200)).contains("serving in epoch");
+            assertThat(node.done("PUT /jobs/a").path("status").asText()).isEqualTo("READY");
+            assertThat(node.request("GET /actuator/metrics/ringfence.commit.index").body())
+                    .contains("jobs");
         }
     }
 
@@ -164,15 +177,10 @@ class ReleaseIT {
     void gradleBuildsTheSameApplication() throws IOException {
         boolean there = Terminal.run("sh -c 'command -v gradle'", project, "which").exitCode() == 0;
         assumeTrue(there, "no gradle on the PATH");
-        copyTheExample();
+        copyTheExample("");
         String gradle = "gradle --no-daemon -Dmaven.repo.local='%s' installDist";
         Terminal.run(gradle.formatted(RELEASED.resolve("repository")), project, "build")
                 .succeeds(BUILD);
-        int port = Ports.free();
-        try (SpringNode node =
-                new SpringNode(project, "build/install/orders/bin/orders", "r1", port, port)) {
-            node.awaitReadiness(200);
-            assertThat(node.order(() -> {})).contains("{\"value\":1}");
-        }
+        assertServes("build/install/jobs/bin/jobs");
     }
 }

@@ -42,7 +42,6 @@ class TutorialIT {
         TutorialProject project = new TutorialProject(root);
         project.write(page.takeFiles());
         project.checkVersions();
-        LocalRepository.makeOnce();
         assertThat(project.build(page.takeCommand()))
                 .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
         Map<String, String> nodes = new TreeMap<>();

@@ -99,16 +99,17 @@ final class TutorialProject {
     /**
      * Runs a Maven command, and returns its output. The project's own test runs with fewer seeds.
      */
-    String build(String command) {
+    String build(String command) throws IOException {
         return build(command, 0);
     }
 
     /** Runs a Maven command that must fail, and returns its output. */
-    String buildExpectingFailure(String command) {
+    String buildExpectingFailure(String command) throws IOException {
         return build(command, 1);
     }
 
-    private String build(String command, int exitCode) {
+    private String build(String command, int exitCode) throws IOException {
+        LocalRepository.makeOnce();
         Terminal maven = LocalRepository.run(command + " -Dringfence.seeds=3", root, "build");
         try {
             assertThat(maven.exitCode(BUILD)).as(maven::output).isEqualTo(exitCode);

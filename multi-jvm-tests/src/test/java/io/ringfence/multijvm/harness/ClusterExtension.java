@@ -1,8 +1,9 @@
 package io.ringfence.multijvm.harness;
 
+import java.util.function.Consumer;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -10,16 +11,18 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * Gives each test a settled cluster, and puts the end of its logs into the message of a test that
- * fails. Classes with {@link SharesCluster} and equal plans use one cluster, since {@link
- * ClusterOrder} runs them one after another. Any other class has a cluster of its own.
+ * Gives a settled cluster to each test with a {@link TestCluster} parameter, and puts the end of
+ * its logs into the message of a test that fails. Classes with {@link SharesCluster} and equal
+ * plans use one cluster, since {@link ClusterOrder} runs them one after another. Any other class
+ * has a cluster of its own.
  */
 public final class ClusterExtension
         implements BeforeAllCallback,
-                BeforeEachCallback,
+                AfterEachCallback,
                 AfterAllCallback,
                 ParameterResolver,
                 TestExecutionExceptionHandler {
+
     private static final Namespace HERE = Namespace.create(ClusterExtension.class);
 
     /** Holds at most one cluster. */
@@ -27,13 +30,33 @@ public final class ClusterExtension
         private TestCluster cluster;
         private ClusterPlan running;
 
-        void start(ClusterPlan plan) {
+        /** Whether the current test has the cluster. */
+        private boolean taken;
+
+        TestCluster take(ClusterPlan plan) {
+            if (cluster == null) start(plan);
+            else if (!taken) settle();
+            taken = true;
+            return cluster;
+        }
+
+        private void start(ClusterPlan plan) {
             long began = System.nanoTime();
             cluster = TestCluster.start(plan);
             running = plan;
             long millis = (System.nanoTime() - began) / 1_000_000;
             Report.line(
                     "%s: %d nodes formed in %d ms", plan.name(), plan.replicas().size(), millis);
+        }
+
+        private void settle() {
+            try {
+                cluster.settle();
+            } catch (RuntimeException | AssertionError e) {
+                AssertionError told = cluster.withLogs(e);
+                end();
+                throw told;
+            }
         }
 
         void end() {
@@ -53,6 +76,17 @@ public final class ClusterExtension
 
     public ClusterExtension(ClusterPlan plan) {
         this.plan = plan;
+    }
+
+    /** Runs a test on a new cluster, for a plan that only this test has. */
+    public static void run(ClusterPlan plan, Consumer<TestCluster> test) {
+        try (TestCluster cluster = TestCluster.start(plan)) {
+            try {
+                test.accept(cluster);
+            } catch (RuntimeException | AssertionError e) {
+                throw cluster.withLogs(e);
+            }
+        }
     }
 
     ClusterPlan plan() {
@@ -77,26 +111,21 @@ public final class ClusterExtension
     }
 
     @Override
-    public void beforeEach(ExtensionContext context) {
-        Slot slot = slot(context);
-        if (slot.cluster == null) slot.start(plan);
-        try {
-            slot.cluster.settle();
-        } catch (RuntimeException | AssertionError e) {
-            AssertionError told = slot.cluster.withLogs(e);
-            slot.end();
-            throw told;
-        }
+    public void afterEach(ExtensionContext context) {
+        slot(context).taken = false;
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
         own.end();
+        if (ClusterOrder.isLast(context.getRequiredTestClass())) SHARED.end();
     }
 
     @Override
-    public void handleTestExecutionException(ExtensionContext context, Throwable failure) {
-        throw slot(context).cluster.withLogs(failure);
+    public void handleTestExecutionException(ExtensionContext context, Throwable failure)
+            throws Throwable {
+        Slot slot = slot(context);
+        throw slot.taken ? slot.cluster.withLogs(failure) : failure;
     }
 
     @Override
@@ -106,6 +135,6 @@ public final class ClusterExtension
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return slot(context).cluster;
+        return slot(context).take(plan);
     }
 }

@@ -18,7 +18,13 @@ final class ClusterOrder implements ClassOrderer {
                 .sort(
                         Comparator.comparing(ClusterOrder::cluster)
                                 .thenComparing(ClusterOrder::needsBuild)
-                                .thenComparing(c -> c.getTestClass().getName()));
+                                .thenComparing(c -> isLast(c.getTestClass()))
+                                .thenComparing(c -> c.getTestClass().getSimpleName()));
+    }
+
+    static boolean isLast(Class<?> testClass) {
+        SharesCluster shares = testClass.getAnnotation(SharesCluster.class);
+        return shares != null && shares.last();
     }
 
     private static boolean needsBuild(ClassDescriptor ofClass) {

@@ -36,18 +36,26 @@ public record ClusterPlan(
     /** Shared by tests in which no leader becomes unresponsive. */
     public static final ClusterPlan PATIENT = three("patient").patient();
 
-    /** Shared by tests that need the timeouts of the profile {@code default}. */
+    /** Shared by tests that need the profile {@code default} unchanged. */
     public static final ClusterPlan DEFAULT = three("default-profile").withProfile("default");
 
     /**
-     * A snapshot every 200 entries, with 50 entries kept behind it. All tests of {@code mvn verify}
-     * share it. No pause outlasts its downing margin.
+     * Shared by tests that wait for the timeouts of the profile {@code default}, and by all tests
+     * of {@code mvn verify}. It takes a snapshot every 200 entries, and keeps 50 entries behind it.
+     * No pause outlasts its downing margin.
      */
     public static final ClusterPlan SHORT_LOG =
             three("short-log")
                     .withProfile("default")
                     .withConfig("short-log.conf")
                     .withJvm("-Dringfence.downing.replica-margin=1h");
+
+    /** Shared by tests with partitions or lease reads. No fault outlasts its downing margin. */
+    public static final ClusterPlan NETWORK =
+            three("network")
+                    .withProfile("default")
+                    .withJvm("-Dringfence.downing.replica-margin=1h", "-Dringfence.read-lease=1s")
+                    .withNetwork();
 
     /**
      * Three nodes in the profile {@code fast}. On a busy machine it causes needless elections, so

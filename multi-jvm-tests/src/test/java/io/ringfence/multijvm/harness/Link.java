@@ -1,17 +1,15 @@
 package io.ringfence.multijvm.harness;
 
-import java.io.IOException;
-import java.net.Socket;
+import io.ringfence.TcpProxy;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /** The link from one node to another: all connections that the first opened to the second. */
-public final class Link {
+public final class Link implements TcpProxy.Route {
     /**
      * What happens to the traffic. TCP hides packet loss, so an application sees only late bytes
      * and broken connections.
@@ -99,7 +97,7 @@ public final class Link {
     /** Held until the link changes its state. */
     static final long HELD = Long.MAX_VALUE;
 
-    private final Set<Socket> connections = new HashSet<>();
+    private final Set<TcpProxy.Connection> connections = new HashSet<>();
     private State state = State.HEALTHY;
     private long sinceNanos = System.nanoTime();
 
@@ -138,27 +136,18 @@ public final class Link {
     }
 
     private void resetAll() {
-        List<Socket> all = new ArrayList<>(connections);
-        all.forEach(Link::reset);
+        connections.forEach(TcpProxy.Connection::reset);
     }
 
-    /** Subjects the sockets to the link's faults. Returns false if the link is cut. */
-    synchronized boolean join(Socket... sockets) {
-        if (state == State.CUT) return false;
-        connections.addAll(Set.of(sockets));
-        return true;
+    @Override
+    public synchronized boolean admit(TcpProxy.Connection connection) {
+        connections.removeIf(TcpProxy.Connection::isClosed);
+        return state != State.CUT && connections.add(connection);
     }
 
-    synchronized void leave(Socket... sockets) {
-        connections.removeAll(Set.of(sockets));
-    }
-
-    /**
-     * Waits until data sent at that time may pass.
-     *
-     * @param chance a random number from 0 to 1, fixed for this data
-     */
-    synchronized void awaitPassage(long sentNanos, double chance) throws InterruptedException {
+    @Override
+    public synchronized void awaitPassage(long sentNanos) throws InterruptedException {
+        double chance = ThreadLocalRandom.current().nextDouble();
         while (true) {
             long now = System.nanoTime();
             long hold = state.holdNanos(new Passage(now - sentNanos, now - sinceNanos, chance));
@@ -166,20 +155,5 @@ public final class Link {
             if (hold == HELD) wait();
             else TimeUnit.NANOSECONDS.timedWait(this, hold);
         }
-    }
-
-    /** Closes a connection with a TCP reset. */
-    static void reset(Socket socket) {
-        try {
-            if (isOpen(socket)) socket.setSoLinger(true, 0);
-            socket.close();
-        } catch (IOException e) {
-            // The peer or another thread may have closed it just before, which is fine.
-            if (isOpen(socket)) throw new IllegalStateException("cannot end " + socket, e);
-        }
-    }
-
-    private static boolean isOpen(Socket socket) {
-        return socket.isConnected() && !socket.isClosed();
     }
 }

@@ -1,5 +1,7 @@
 package io.ringfence.multijvm.harness;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,6 +65,12 @@ public final class Node {
         return NodeClient.at(httpPort, access).status();
     }
 
+    /** The response to a GET request; a {@code MissingNode} if the request fails. */
+    public JsonNode get(String target) {
+        Answer<JsonNode> answer = NodeClient.at(httpPort, access).raw("GET", target, new byte[0]);
+        return answer.isDone() ? answer.done() : MissingNode.getInstance();
+    }
+
     public ProcessSet database() {
         return ProcessSet.database(dataDirectory());
     }
@@ -81,8 +89,15 @@ public final class Node {
         return linesWith("Welcome from");
     }
 
-    private long linesWith(String words) {
+    /** How many lines of the log have those words, across restarts. */
+    public long linesWith(String words) {
         return process().output().stream().filter(line -> line.contains(words)).count();
+    }
+
+    /** Whether this process, or an earlier one of the node, has printed the text. */
+    public boolean hasLogged(String text) {
+        return linesWith(text) > 0
+                || process().errorOutput().stream().anyMatch(line -> line.contains(text));
     }
 
     public synchronized boolean isRunning() {

@@ -1,7 +1,6 @@
 package io.ringfence.multijvm.harness;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -11,9 +10,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A JVM that runs {@code ringfence.jar}, and the two files to which it writes. */
@@ -30,6 +33,12 @@ public final class NodeProcess {
                     "-XX:TieredStopAtLevel=1",
                     "-Dringfence.log.membership=INFO",
                     "-XX:+IgnoreUnrecognizedVMOptions");
+
+    /** Without a class archive, a JVM spends a third of its start on verifying classes. */
+    static final List<String> UNVERIFIED =
+            List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
+
+    private static final AtomicInteger REQUESTS = new AtomicInteger();
 
     /** As the serial collector or G1 reports it. */
     private static final Pattern USED_HEAP =
@@ -97,10 +106,17 @@ public final class NodeProcess {
         }
     }
 
-    /** New databases are copies of a template, which is faster than initdb. */
-    private static String databaseTemplate() {
-        return "-Dringfence.embedded-postgres.template-directory="
-                + jar().resolveSibling("postgres");
+    /** The options that speed up the start of that build. Only the current one has an archive. */
+    public static List<String> optionsOf(Path jar) {
+        if (!jar.equals(jar())) return UNVERIFIED;
+        return Stream.concat(SharedClasses.options().stream(), Stream.of(databaseTemplate()))
+                .toList();
+    }
+
+    /** New databases are copies of the build's template, which is faster than initdb. */
+    public static String databaseTemplate() {
+        String setting = "ringfence.embedded-postgres.template-directory";
+        return "-D" + setting + "=" + System.getProperty(setting, "");
     }
 
     public static Path jar() {
@@ -113,15 +129,44 @@ public final class NodeProcess {
         return process.pid();
     }
 
-    /** The process's standard input. */
-    public OutputStream input() {
-        return process.getOutputStream();
+    /** Writes a line to the standard input. */
+    public synchronized void tell(String line) {
+        try {
+            process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            process.getOutputStream().flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(lastLines(20), e);
+        }
+    }
+
+    /**
+     * Sends a line that starts with the topic and a unique number. The application responds with a
+     * line that starts with the same word.
+     *
+     * @return the rest of the response
+     */
+    public String ask(String topic, Object... arguments) {
+        String name = topic + REQUESTS.incrementAndGet();
+        tell(
+                Stream.of(arguments)
+                        .map(word -> " " + word)
+                        .collect(Collectors.joining("", name, "")));
+        Supplier<Optional<String>> response =
+                () -> output().stream().filter(line -> line.startsWith(name + " ")).findFirst();
+        Await.until(
+                name + " has a response",
+                TestCluster.FORMING,
+                () -> !isAlive() || response.get().isPresent(),
+                () -> lastLines(20));
+        return response.get()
+                .orElseThrow(() -> new AssertionError("exited\n" + lastLines(20)))
+                .substring(name.length() + 1);
     }
 
     /** Closes standard input, so that a process that reads it exits. Leaves nothing running. */
     public void endInput(Duration atMost) {
         try {
-            input().close();
+            process.getOutputStream().close();
             exitCode(atMost);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

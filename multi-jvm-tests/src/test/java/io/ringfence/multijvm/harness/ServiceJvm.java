@@ -5,9 +5,7 @@ import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.load.Attempt;
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,7 +93,8 @@ public final class ServiceJvm implements AutoCloseable {
             Path api,
             String... jvm) {
         String classPath = classPath(Path.of("target", "test-classes"), api);
-        List<String> words = new ArrayList<>(List.of(jvm));
+        List<String> words = new ArrayList<>(NodeProcess.UNVERIFIED);
+        words.addAll(List.of(jvm));
         words.addAll(List.of(home(cluster, name), "-cp", classPath, main));
         words.addAll(first);
         cluster.nodes().forEach(node -> words.add(node.address()));
@@ -118,13 +117,7 @@ public final class ServiceJvm implements AutoCloseable {
     /** Starts a write, whose outcome appears in {@link #attempts} later. */
     public void put(String key) {
         sentNanos.put(key, System.nanoTime());
-        try {
-            OutputStream in = process.input();
-            in.write((key + " value of " + key + "\n").getBytes(StandardCharsets.UTF_8));
-            in.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(process.lastLines(20), e);
-        }
+        process.tell(key + " value of " + key);
     }
 
     /** The writes whose outcome is known, each once. */

@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * The class data sharing archive, created once, with which nodes start faster. It lies beside the
- * jar, where {@code ./ringfence} also looks for it.
+ * jar, where {@code ./ringfence} also looks for it, and for the archive of the commands.
  */
 public final class SharedClasses {
     private static final Path DIRECTORY = Path.of("target", "multi-jvm").toAbsolutePath();
@@ -43,7 +43,16 @@ public final class SharedClasses {
     private static void record() {
         long began = System.nanoTime();
         String jar = NodeProcess.jar().toString();
-        List<String> words = List.of("-cp", jar, ClassArchive.class.getName(), ARCHIVE.toString());
+        String main = ClassArchive.class.getName();
+        String commands = ARCHIVE.resolveSibling("ringfence-commands.jsa").toString();
+        List<String> words =
+                List.of(
+                        NodeProcess.databaseTemplate(),
+                        "-cp",
+                        jar,
+                        main,
+                        ARCHIVE.toString(),
+                        commands);
         NodeProcess recorder = NodeProcess.launch(words, DIRECTORY, "shared-classes");
         try {
             assertThat(recorder.exitCode(RECORD)).as(recorder.lastLines(20)).isZero();

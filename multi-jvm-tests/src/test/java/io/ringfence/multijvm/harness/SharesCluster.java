@@ -14,4 +14,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @Execution(ExecutionMode.SAME_THREAD)
-public @interface SharesCluster {}
+public @interface SharesCluster {
+
+    /**
+     * Whether the class leaves the cluster unfit for others. It runs last, and ends the cluster.
+     */
+    boolean last() default false;
+}

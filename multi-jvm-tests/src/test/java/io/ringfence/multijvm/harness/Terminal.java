@@ -38,7 +38,8 @@ public final class Terminal {
         // Small, because three run at a time, and tuned for start-up time.
         String small = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
         String path = JAVA + ":" + System.getenv("PATH");
-        return run(command, Map.of("PATH", path, "JAVA_TOOL_OPTIONS", small), directory, name);
+        String options = small + " '" + NodeProcess.databaseTemplate() + "'";
+        return run(command, Map.of("PATH", path, "JAVA_TOOL_OPTIONS", options), directory, name);
     }
 
     /**
@@ -106,6 +107,10 @@ public final class Terminal {
         } finally {
             kill();
         }
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
     }
 
     /** Sends SIGTERM. */

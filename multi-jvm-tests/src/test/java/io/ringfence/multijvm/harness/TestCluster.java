@@ -3,6 +3,7 @@ package io.ringfence.multijvm.harness;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,9 +69,24 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts all nodes, in empty directories, and waits until they serve. */
     public static TestCluster start(ClusterPlan plan) {
+        return start(plan, TestCluster::startAll);
+    }
+
+    /** Starts the applications, one for each initial voter, and waits until they serve. */
+    public static TestCluster start(ClusterPlan plan, Application... applications) {
+        return start(
+                plan,
+                cluster -> {
+                    for (int i = 0; i < applications.length; i++) {
+                        cluster.start(plan.replicas().get(i), applications[i]);
+                    }
+                });
+    }
+
+    private static TestCluster start(ClusterPlan plan, Consumer<TestCluster> starting) {
         TestCluster cluster = prepare(plan);
         try {
-            cluster.startAll();
+            starting.accept(cluster);
             cluster.awaitConverged(FORMING);
             return cluster;
         } catch (RuntimeException | AssertionError e) {
@@ -149,6 +166,55 @@ public final class TestCluster implements AutoCloseable {
         jvm.addAll(plan.jvmOf(replica));
         network.map(n -> SOURCE + n.sourceOf(replica)).ifPresent(jvm::add);
         node(replica).start(arguments(node(replica)), jvm);
+    }
+
+    /**
+     * Starts the node with an application. Of the plan, the profile and the JVM options apply.
+     *
+     * @param options additional JVM options
+     */
+    public void start(String replica, Application application, String... options) {
+        List<String> jvm = new ArrayList<>(plan.jvmOf(replica));
+        jvm.add("-Dringfence.profile=" + plan.profile());
+        jvm.addAll(List.of(options));
+        jvm.addAll(application.options(node(replica), nodes()));
+        node(replica).start(application.words().apply(node(replica)), jvm);
+    }
+
+    /** Stops the node gracefully, starts the application, and waits until the replica is back. */
+    public void replace(String replica, Application application) {
+        stop(replica);
+        start(replica, application);
+        awaitBack(replica, FORMING);
+    }
+
+    /** Moves the leader there, also under load, and waits until that leader serves. */
+    public void lead(String replica) {
+        byte[] to = ("{\"to\":\"" + replica + "\"}").getBytes(StandardCharsets.UTF_8);
+        Node node = node(replica);
+        BooleanSupplier leads = () -> leader().filter(l -> l.replica().equals(replica)).isPresent();
+        await(
+                replica + " leads",
+                () ->
+                        leads.getAsBoolean()
+                                || (node.client().raw("POST", "/v1/leader/transfer", to).isDone()
+                                        && leads.getAsBoolean()));
+    }
+
+    /** Requests a snapshot, and waits until these nodes have it. Returns its index. */
+    public long snapshot(List<Node> holders) {
+        long at = Await.done("a snapshot", () -> awaitLeaderNode().client().snapshot());
+        for (Node node : holders) {
+            await(
+                    node.replica() + " has the snapshot at " + at,
+                    () -> node.view().filter(v -> v.snapshotIndex() >= at).isPresent());
+        }
+        return at;
+    }
+
+    /** Makes all responsive nodes take a snapshot at the same entry, and compare their states. */
+    public long snapshot() {
+        return snapshot(responsive());
     }
 
     /** Starts a removed initial voter as a joining replica. */
@@ -268,6 +334,16 @@ public final class TestCluster implements AutoCloseable {
         return awaitLeaderAbove(-1, atMost);
     }
 
+    public Node awaitLeaderNode() {
+        return node(awaitLeader(FORMING).replica());
+    }
+
+    /** The last of the nodes that do not lead. */
+    public Node awaitFollowerNode() {
+        List<Node> others = others(awaitLeader(FORMING).replica());
+        return others.get(others.size() - 1);
+    }
+
     /** Waits for a leader with a higher epoch. */
     public ReplicaView awaitLeaderAbove(long epoch, Duration atMost) {
         String what = epoch < 0 ? "there is a leader" : "a leader has an epoch above " + epoch;
@@ -318,6 +394,11 @@ public final class TestCluster implements AutoCloseable {
     /** Waits for the condition, and describes the cluster if it times out. */
     public void await(String what, Duration atMost, BooleanSupplier condition) {
         Await.until(what, atMost, condition, this::describe);
+    }
+
+    /** Waits for a condition that stays true, as long as nodes may need to start. */
+    public void await(String what, BooleanSupplier condition) {
+        awaitLasting(what, FORMING, condition);
     }
 
     private void awaitLasting(String what, Duration atMost, BooleanSupplier condition) {

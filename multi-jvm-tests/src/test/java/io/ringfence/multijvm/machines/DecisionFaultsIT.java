@@ -2,14 +2,17 @@ package io.ringfence.multijvm.machines;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.Application;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.history.Call;
 import io.ringfence.multijvm.harness.history.Checker;
 import io.ringfence.multijvm.harness.history.History;
 import io.ringfence.multijvm.harness.history.Operation;
 import io.ringfence.multijvm.harness.history.Result;
 import io.ringfence.multijvm.harness.history.Verdict;
-import io.ringfence.multijvm.machines.ShopRelease.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
@@ -27,36 +30,38 @@ class DecisionFaultsIT {
             "E7 leaders and their databases are killed while they decide: no client sees"
                     + " uncommitted state, and the history is linearizable")
     void noClientSeesUncommittedState() throws IOException {
-        ShopRelease release = ShopRelease.of(Kind.EVENTS_ONE);
-        try (ShopCluster cluster = ShopCluster.start("shop-faults", release);
-                ShopCounters counters = ShopCounters.start(cluster, 8)) {
+        Application shop = ShopRelease.EVENTS_ONE.compile("faults");
+        ClusterPlan plan = ClusterPlan.three("shop-faults").patient();
+        try (TestCluster cluster = TestCluster.start(plan, shop, shop, shop);
+                ShopCounters counters = new ShopCounters(cluster, 8)) {
             counters.awaitMore(ANSWERS);
-            String killed = cluster.awaitLeader();
-            cluster.node(killed).place().kill();
-            cluster.awaitLeaderOtherThan(killed);
-            counters.awaitMore(ANSWERS);
-            cluster.begin(killed, release);
-            cluster.awaitBack();
+            killAndRestart(cluster, cluster.awaitLeaderNode(), shop, counters);
 
-            cluster.node(cluster.awaitLeader()).place().database().kill();
+            Node withoutDatabase = cluster.awaitLeaderNode();
+            withoutDatabase.database().kill();
             counters.awaitMore(ANSWERS);
-            cluster.awaitBack();
+            cluster.awaitBack(withoutDatabase.replica(), TestCluster.FORMING);
 
-            String lost = cluster.awaitLeader();
-            cluster.node(lost).place().database().kill();
-            cluster.node(lost).place().kill();
-            cluster.awaitLeaderOtherThan(lost);
-            counters.awaitMore(ANSWERS);
-            cluster.begin(lost, release);
-            cluster.awaitBack();
+            Node lost = cluster.awaitLeaderNode();
+            lost.database().kill();
+            killAndRestart(cluster, lost, shop, counters);
             counters.awaitMore(ANSWERS);
 
             History history = counters.stop();
-            cluster.awaitEqual();
+            new Shops(cluster).awaitEqual();
             Report.line("decisions under faults: %s", history.summary());
             history.verify(Checker.create(), WRONG);
             assertDetectsForgery(history);
         }
+    }
+
+    private static void killAndRestart(
+            TestCluster cluster, Node leader, Application shop, ShopCounters counters) {
+        leader.kill();
+        cluster.awaitLeaderNode();
+        counters.awaitMore(ANSWERS);
+        cluster.start(leader.replica(), shop);
+        cluster.awaitBack(leader.replica(), TestCluster.FORMING);
     }
 
     /** Asserts that the check fails for a response from an uncommitted decision. */

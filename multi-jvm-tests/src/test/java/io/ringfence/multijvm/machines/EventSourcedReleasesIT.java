@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Application;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.machines.ShopLoad.PlacedOrder;
-import io.ringfence.multijvm.machines.ShopRelease.Kind;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -16,21 +18,20 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/**
- * Upgrades of a shop whose log contains events. Each test first installs the releases that it
- * starts from, and this order needs the fewest restarts.
- */
+/** Upgrades of a shop whose log contains events. At first only r3 runs the earlier release. */
 @TestMethodOrder(OrderAnnotation.class)
 class EventSourcedReleasesIT {
-    private static ShopRelease one;
-    private static ShopRelease two;
-    private static ShopCluster cluster;
+    private static Application one;
+    private static Application two;
+    private static TestCluster cluster;
+    private static Shops shops;
 
     @BeforeAll
-    static void startTheFirstRelease() throws IOException {
-        one = ShopRelease.of(Kind.EVENTS_ONE);
-        two = ShopRelease.of(Kind.EVENTS_TWO);
-        cluster = ShopCluster.start("shop-events", one);
+    static void start() throws IOException {
+        one = ShopRelease.EVENTS_ONE.compile("events");
+        two = ShopRelease.EVENTS_TWO.compile("events");
+        cluster = TestCluster.start(ClusterPlan.three("shop-events").patient(), two, two, one);
+        shops = new Shops(cluster);
     }
 
     @AfterAll
@@ -44,57 +45,50 @@ class EventSourcedReleasesIT {
             "E2 E6 a new command is rejected by a leader of the earlier release, and applied by one"
                     + " of the later; in a session, both repeat the first response")
     void aNewCommandWaitsForItsLeader() {
-        cluster.run(two, one, one);
-        cluster.lead("r2");
-        ShopSession session = ShopSession.open(cluster, "r1");
+        cluster.lead("r3");
+        ShopSession session = ShopSession.open(shops, "r1");
         JsonNode reserved = session.submit(1, ShopLoad.reserve("mixed", 2)).done();
         Answer<JsonNode> refused = session.submit(2, ShopLoad.resize("mixed", 3));
         assertThat(refused.rejected().detail()).contains("Resize");
-        assertThat(cluster.awaitEqual().at("/mixed/quantity").asLong()).isEqualTo(2);
+        assertThat(shops.awaitEqual().at("/mixed/quantity").asLong()).isEqualTo(2);
 
         cluster.lead("r1");
         assertThat(session.submit(1, ShopLoad.reserve("mixed", 2)).done()).isEqualTo(reserved);
         assertThat(session.submit(2, ShopLoad.resize("mixed", 3))).isEqualTo(refused);
         JsonNode resized = session.submit(3, ShopLoad.resize("mixed", 3)).done();
-        assertThat(cluster.awaitEqual().at("/mixed/quantity").asLong()).isEqualTo(3);
+        assertThat(shops.awaitEqual().at("/mixed/quantity").asLong()).isEqualTo(3);
 
-        cluster.lead("r2");
+        cluster.lead("r3");
         assertThat(session.submit(3, ShopLoad.resize("mixed", 3)).done()).isEqualTo(resized);
-        assertThat(cluster.awaitEqual().at("/mixed/quantity").asLong()).isEqualTo(3);
+        assertThat(shops.awaitEqual().at("/mixed/quantity").asLong()).isEqualTo(3);
     }
 
     @Test
     @Order(2)
     @DisplayName(
-            "E1 E3 E5 nodes are upgraded, one is rolled back, and then all are upgraded: each order"
-                    + " is decided once, by the leader of that moment")
+            "E1 E3 E5 one node is rolled back, and all are upgraded: each order is decided once, by"
+                    + " the leader of that moment; once a new field is used, the earlier release"
+                    + " reports that it needs the later one")
     void eachCommandIsDecidedOnce() {
-        cluster.run(two, one, one);
-        try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 4)) {
-            load.awaitMore(50);
-            cluster.run(one, one, one);
-            load.awaitMore(50);
-            for (String replica : List.of("r2", "r3", "r1")) {
-                cluster.replace(replica, two);
-                load.awaitMore(50);
-            }
-            List<PlacedOrder> asked = load.stop();
-            ShopLoad.verify(asked, cluster.awaitEqual());
-            assertThat(asked).anyMatch(each -> each.isRefusedBy("at most 5"));
-            assertThat(asked).anyMatch(each -> each.isRefusedBy("at most 3"));
-        }
-    }
+        cluster.lead("r3");
+        try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 2)) {
+            load.awaitRefusalBy("at most 5");
+            cluster.replace("r1", one);
+            load.awaitMore(12);
+            cluster.replace("r3", two);
+            cluster.lead("r3");
+            load.awaitRefusalBy("at most 3");
+            load.awaitMore(12);
+            assertThat(shops.status("r1")).contains("halted=Optional.empty");
 
-    @Test
-    @Order(3)
-    @DisplayName(
-            "E1 E5 a new field is in commands, events, replies and the state once it is used; then"
-                    + " the earlier release reports that it needs the later one")
-    void theEarlierReleaseSaysWhatItNeeds() {
-        cluster.run(two, two, two);
-        JsonNode reply = cluster.submit("r1", ShopLoad.reserve("named", 1, "Ann")).done();
-        assertThat(reply.at("/reply/Total/customer").asText()).isEqualTo("Ann");
-        assertThat(cluster.awaitEqual().at("/named/customer").asText()).isEqualTo("Ann");
-        cluster.verifyTheEarlierReleaseWaits("r3", one, two);
+            shops.orderForAnn("r3");
+            shops.verifyThatTheEarlierReleaseWaits("r1");
+            cluster.replace("r1", two);
+            load.awaitMore(12);
+            List<PlacedOrder> asked = load.stop();
+            JsonNode orders = shops.awaitEqual();
+            ShopLoad.verify(asked, orders);
+            assertThat(orders.at("/named/customer").asText()).isEqualTo("Ann");
+        }
     }
 }

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Workers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Clients that send each order once, round-robin over the nodes. They keep the responses, so that
@@ -23,7 +25,7 @@ public final class ShopLoad implements AutoCloseable {
     /** Longer than any leader change. */
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-    private static final Duration PACE = Duration.ofMillis(80);
+    private static final Duration PACE = Duration.ofMillis(150);
     private static final String RESERVE =
             "{\"Reserve\":{\"order\":\"%s\",\"thing\":\"tea\",\"quantity\":%d}}";
 
@@ -34,20 +36,14 @@ public final class ShopLoad implements AutoCloseable {
         }
     }
 
-    private final ShopCluster cluster;
+    private final TestCluster cluster;
     private final String name;
     private final Queue<PlacedOrder> asked = new ConcurrentLinkedQueue<>();
-    private final List<Thread> clients = new ArrayList<>();
-    private volatile boolean stopped;
-    private volatile Throwable failure;
+    private final Workers workers = new Workers();
 
-    private ShopLoad(ShopCluster cluster, String name, int clients) {
+    private ShopLoad(TestCluster cluster, String name) {
         this.cluster = cluster;
         this.name = name;
-        for (int i = 0; i < clients; i++) {
-            int number = i;
-            this.clients.add(new Thread(() -> order(number), "shop-client-" + i));
-        }
     }
 
     /** The command, as a client of the first release sends it. */
@@ -68,74 +64,51 @@ public final class ShopLoad implements AutoCloseable {
     /**
      * @param name a prefix of its orders, unique to this load
      */
-    public static ShopLoad start(ShopCluster cluster, String name, int clients) {
-        ShopLoad load = new ShopLoad(cluster, name, clients);
-        load.clients.forEach(Thread::start);
+    public static ShopLoad start(TestCluster cluster, String name, int clients) {
+        ShopLoad load = new ShopLoad(cluster, name);
+        load.workers.start(clients, PACE, load::order);
         load.awaitMore(10);
         return load;
     }
 
     /** Waits for that many more responses. */
     public void awaitMore(int count) {
-        int wanted = asked.size() + count;
-        cluster.await(
-                count + " more orders are answered",
-                () -> failure != null || asked.size() >= wanted);
-        checkClients();
+        workers.awaitMore(cluster, count, TestCluster.FORMING, asked::size);
     }
 
-    private void checkClients() {
-        if (failure != null) throw new AssertionError("a client failed", failure);
+    /** Waits until that rule has rejected an order. */
+    void awaitRefusalBy(String rule) {
+        workers.await(
+                cluster,
+                "an order breaks the rule " + rule,
+                TestCluster.FORMING,
+                () -> asked.stream().anyMatch(each -> each.isRefusedBy(rule)));
     }
 
-    private void order(int client) {
-        try {
-            for (int number = 0; !stopped; number++) {
-                asked.add(order(name + "-" + client + "-" + number, client + number, number));
-                LockSupport.parkNanos(PACE.toNanos());
-            }
-        } catch (RuntimeException | AssertionError e) {
-            failure = e;
-        }
-    }
-
-    /** Tries the next node if one rejects the order. */
-    private PlacedOrder order(String order, int turn, int number) {
+    /** Tries the next node if one is stopping or cannot be reached. */
+    private void order(int client, int number) {
+        String order = name + "-" + client + "-" + number;
         long quantity = 1L + number % QUANTITY_MAX;
-        String command = reserve(order, quantity);
-        for (int moved = 0; ; moved++) {
-            ShopNode node = cluster.nodes().get((turn + moved) % cluster.nodes().size());
-            var answer =
-                    node.ask(c -> ShopNode.post(c.within(TIMEOUT), "/submit", command))
-                            .filter(a -> !a.isRejected(Answer.UNREACHED));
-            if (answer.isPresent()) return new PlacedOrder(order, quantity, answer.get());
-            LockSupport.parkNanos(PACE.toNanos());
+        for (int turn = client + number; turn < client + number + cluster.nodes().size(); turn++) {
+            Node node = cluster.nodes().get(turn % cluster.nodes().size());
+            if (node.wasStopped()) continue;
+            Answer<JsonNode> answer =
+                    Shops.post(node.client().within(TIMEOUT), "/submit", reserve(order, quantity));
+            if (answer.isRejected(Answer.UNREACHED)) continue;
+            asked.add(new PlacedOrder(order, quantity, answer));
+            return;
         }
-    }
-
-    /** The orders and their outcomes so far. */
-    List<PlacedOrder> asked() {
-        return List.copyOf(asked);
     }
 
     /** Stops the load, and returns all orders. */
     public List<PlacedOrder> stop() {
-        close();
-        checkClients();
-        return asked();
+        workers.stop();
+        return List.copyOf(asked);
     }
 
     @Override
     public void close() {
-        stopped = true;
-        for (Thread client : clients) {
-            try {
-                client.join(TIMEOUT.multipliedBy(2).toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-        assertThat(clients).as("clients that hear nothing").noneMatch(Thread::isAlive);
+        workers.close();
     }
 
     /**

@@ -1,88 +1,54 @@
 package io.ringfence.multijvm.machines;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.NodeProcess;
-import io.ringfence.multijvm.harness.TestCluster;
-import java.io.File;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 
 /**
- * A compiled release of a user's application, the shop in {@code src/test/releases}.
- *
- * @param classPath with Ringfence first, so that its class data sharing archive matches
+ * The releases of a user's application, the shop in {@code src/test/releases}: what its log
+ * contains, and in which release.
  */
-public record ShopRelease(String name, String classPath) {
-    private static final Path SOURCES = Path.of("src", "test", "releases");
-    private static final Path CLASSES = Path.of("target", "releases").toAbsolutePath();
+public enum ShopRelease {
+    EVENTS_ONE("one", "events"),
+    EVENTS_TWO("two", "events"),
+    COMMANDS_ONE("one", "commands"),
+    COMMANDS_TWO("two", "versions"),
+    EVENTS_VALUES("values", "events"),
+    COMMANDS_VALUES("values", "commands");
 
-    /** What the shop's log contains, and in which release. */
-    public enum Kind {
-        EVENTS_ONE("one", "events"),
-        EVENTS_TWO("two", "events"),
-        COMMANDS_ONE("one", "commands"),
-        COMMANDS_TWO("two", "versions"),
-        EVENTS_VALUES("values", "events"),
-        COMMANDS_VALUES("values", "commands");
+    private final String state;
+    private final String machine;
 
-        private final List<String> parts;
-
-        Kind(String... parts) {
-            this.parts = List.of(parts);
-        }
-    }
-
-    /** Compiles the release against the current build. */
-    public static ShopRelease of(Kind kind) throws IOException {
-        return of(kind, "today", NodeProcess.jar());
+    ShopRelease(String state, String machine) {
+        this.state = state;
+        this.machine = machine;
     }
 
     /**
-     * @param build a name for that build of Ringfence
+     * Compiles the release against the current build.
+     *
+     * @param user a name that no concurrent test uses
      */
-    public static ShopRelease of(Kind kind, String build, Path jar) throws IOException {
-        String name = build + "-" + kind;
-        Path classes = CLASSES.resolve(name);
-        TestCluster.delete(classes);
-        Files.createDirectories(classes);
-        List<Path> sources = new ArrayList<>(sources("program"));
-        for (String part : kind.parts) sources.addAll(sources(part));
-        compile(sources, jar, classes);
-        return new ShopRelease(name, jar + File.pathSeparator + classes);
+    public Application compile(String user) throws IOException {
+        return compile(user, NodeProcess.jar());
     }
 
-    private static List<Path> sources(String part) throws IOException {
-        try (Stream<Path> files = Files.walk(SOURCES.resolve(part))) {
-            return files.filter(file -> file.toString().endsWith(".java")).toList();
-        }
+    /** Compiles the release against that build of Ringfence. */
+    public Application compile(String user, Path jar) throws IOException {
+        List<Path> sources =
+                List.of(
+                        source("program", "Main"),
+                        source(state, "Shop"),
+                        source(machine, "Machine"));
+        return new Application(
+                jar,
+                List.of(Application.compile(user + "-" + this, jar, sources)),
+                node -> List.of("shop.Main", node.dataDirectory() + "", node.httpPort() + ""));
     }
 
-    /** Fails with the compiler's output. */
-    public static void compile(List<Path> sources, Path jar, Path classes) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        List<String> options =
-                List.of("--release", "17", "-proc:none", "-cp", jar + "", "-d", classes + "");
-        StringWriter said = new StringWriter();
-        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            boolean compiled =
-                    compiler.getTask(
-                                    said,
-                                    files,
-                                    null,
-                                    options,
-                                    null,
-                                    files.getJavaFileObjectsFromPaths(sources))
-                            .call();
-            assertThat(compiled).as(said::toString).isTrue();
-        }
+    private static Path source(String part, String type) {
+        return Path.of("src", "test", "releases", part, "shop", type + ".java");
     }
 }

@@ -4,14 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
 
 /** A client of one node that numbers its commands itself, so that it can retry each. */
-public record ShopSession(ShopCluster cluster, String replica, String id) {
-    public static ShopSession open(ShopCluster cluster, String replica) {
-        return new ShopSession(
-                cluster, replica, cluster.ask(replica, "/session", "").done().asText());
+public record ShopSession(Shops shops, String replica, String id) {
+    public static ShopSession open(Shops shops, String replica) {
+        return new ShopSession(shops, replica, shops.ask(replica, "/session", "").done().asText());
     }
 
     public Answer<JsonNode> submit(long sequence, String command) {
-        return cluster.submit(
+        return shops.submit(
                 replica,
                 command,
                 "Ringfence-Session",

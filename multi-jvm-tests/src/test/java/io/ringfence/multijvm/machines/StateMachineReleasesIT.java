@@ -4,78 +4,57 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Application;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.machines.ShopLoad.PlacedOrder;
-import io.ringfence.multijvm.machines.ShopRelease.Kind;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
-/** Upgrades of a shop whose log contains commands, in the order that needs the fewest restarts. */
-@TestMethodOrder(OrderAnnotation.class)
+/** Upgrades of a shop whose log contains commands. At first only r1 runs the earlier release. */
 class StateMachineReleasesIT {
-    private static ShopRelease one;
-    private static ShopRelease two;
-    private static ShopCluster cluster;
-
-    @BeforeAll
-    static void startTheFirstRelease() throws IOException {
-        one = ShopRelease.of(Kind.COMMANDS_ONE);
-        two = ShopRelease.of(Kind.COMMANDS_TWO);
-        cluster = ShopCluster.start("shop-commands", one);
-    }
-
-    @AfterAll
-    static void end() {
-        if (cluster != null) cluster.close();
-    }
-
     @Test
-    @Order(1)
     @DisplayName(
-            "E1 E2 E4 a rule is activated once all nodes know its version; earlier writes survive,"
-                    + " and a new command is applied by all replicas or none")
-    void aRuleIsActivatedOnceAllNodesKnowItsVersion() {
-        cluster.run(one, one, one);
-        try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 4)) {
-            load.awaitMore(50);
-            cluster.replace("r1", two);
-            assertThat(cluster.submit("r1", ShopLoad.reserve("mixed", 5)).isDone()).isTrue();
-            Answer<JsonNode> refused = cluster.submit("r1", ShopLoad.resize("mixed", 1));
-            assertThat(refused.rejected().detail()).contains("Resize");
-            load.awaitMore(50);
-            cluster.replace("r2", two);
-            load.awaitMore(50);
-            cluster.replace("r3", two);
-            cluster.await(
-                    "the new rule counts",
-                    () -> load.asked().stream().anyMatch(each -> each.isRefusedBy("at most 3")));
+            "E1 E2 E4 E5 a rule is activated once all nodes know its version, and earlier writes"
+                    + " survive; then the earlier release reports that it needs the later one")
+    void aRuleIsActivatedOnceAllNodesKnowItsVersion() throws IOException {
+        Application one = ShopRelease.COMMANDS_ONE.compile("commands");
+        Application two = ShopRelease.COMMANDS_TWO.compile("commands");
+        ClusterPlan plan = ClusterPlan.three("shop-commands").patient();
+        try (TestCluster cluster = TestCluster.start(plan, one, two, two)) {
+            Shops shops = new Shops(cluster);
+            List<PlacedOrder> asked = upgradeTheLastNode(shops, two);
+            shops.orderForAnn("r1");
+
+            cluster.stop("r3");
+            cluster.start("r3", one);
+            shops.verifyThatTheEarlierReleaseWaits("r3");
             // The node replays the commands of both versions.
-            cluster.replace("r2", two);
-            load.awaitMore(50);
-            List<PlacedOrder> asked = load.stop();
-            JsonNode orders = cluster.awaitEqual();
+            cluster.replace("r3", two);
+
+            JsonNode orders = shops.awaitEqual();
             ShopLoad.verify(asked, orders);
             assertThat(orders.at("/mixed/quantity").asLong()).isEqualTo(5);
-            assertThat(asked).anyMatch(each -> each.isRefusedBy("at most 5"));
+            assertThat(orders.at("/named/customer").asText()).isEqualTo("Ann");
         }
     }
 
-    @Test
-    @Order(2)
-    @DisplayName(
-            "E1 E5 a new field is in commands, replies and the state once it is used; the earlier"
-                    + " release reports that it needs the later one, and the group serves")
-    void theEarlierReleaseSaysWhatItNeeds() {
-        cluster.run(two, two, two);
-        JsonNode reply = cluster.submit("r1", ShopLoad.reserve("named", 1, "Ann")).done();
-        assertThat(reply.at("/reply/Total/customer").asText()).isEqualTo("Ann");
-        assertThat(cluster.awaitEqual().at("/named/customer").asText()).isEqualTo("Ann");
-        cluster.verifyTheEarlierReleaseWaits("r3", one, two);
+    /** Until then the earlier rule holds, and no replica applies a new command. */
+    private static List<PlacedOrder> upgradeTheLastNode(Shops shops, Application two) {
+        TestCluster cluster = shops.cluster();
+        cluster.lead("r1");
+        try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 2)) {
+            load.awaitRefusalBy("at most 5");
+            shops.submit("r2", ShopLoad.reserve("mixed", 5)).done();
+            Answer<JsonNode> refused = shops.submit("r2", ShopLoad.resize("mixed", 1));
+            assertThat(refused.rejected().detail()).contains("Resize");
+            cluster.lead("r2");
+            shops.submit("r2", ShopLoad.reserve("later leader", 5)).done();
+            cluster.replace("r1", two);
+            load.awaitRefusalBy("at most 3");
+            return load.stop();
+        }
     }
 }

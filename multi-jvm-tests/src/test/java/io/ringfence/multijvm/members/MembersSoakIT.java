@@ -111,9 +111,7 @@ class MembersSoakIT {
                         latencies(tally, begun, ended));
                 assertThat(tally.acknowledged()).isNotEmpty();
                 cluster.forget(lost);
-                tally.verify(
-                        cluster.node(cluster.awaitConverged(TestCluster.FORMING).replica())
-                                .client());
+                tally.verify(cluster);
             }
         }
     }

@@ -37,8 +37,8 @@ class MovingLeaderIT {
     private static final boolean WARM_UP = Boolean.getBoolean("warm-up");
 
     private static final int CLIENTS = 8;
-    private static final int WRITES_PER_SECOND = 200;
-    private static final int WRITES_BETWEEN = 200;
+    private static final int WRITES_PER_SECOND = Integer.getInteger("writes.per-second", 80);
+    private static final int WRITES_BETWEEN = WRITES_PER_SECOND;
 
     /** The clients' request timeout. */
     private static final Duration CLIENT = Duration.ofSeconds(30);
@@ -76,7 +76,7 @@ class MovingLeaderIT {
 
     @Test
     @DisplayName(
-            "G2 transfers and step-downs under 200 writes a second: no error, no member leaves, and"
+            "G2 transfers and step-downs under load: no error, no member leaves, and"
                     + " sharded entities beside the replicas keep what they have in memory")
     void noMemberLeavesDuringALeadershipTransfer(TestCluster cluster) {
         Map<String, Incarnation> lives = Incarnations.of(cluster, cluster.nodes()).ofNodes();
@@ -114,9 +114,7 @@ class MovingLeaderIT {
             Tally tally = load.stop();
             Report.line("%s: %s", prefix, tally);
             assertThat(tally.errors()).isEmpty();
-            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
-            tally.verify(cluster.node(leader.replica()).client());
-            tally.verifyEpochsDoNotOverlap();
+            tally.verify(cluster);
             return epochs.stream().map(tally::gapAfter).toList();
         }
     }

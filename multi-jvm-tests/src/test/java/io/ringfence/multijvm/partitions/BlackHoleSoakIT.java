@@ -89,9 +89,7 @@ class BlackHoleSoakIT {
             asking.awaitMore(100, TestCluster.FAILOVER);
             HistoryCheck.ofShort(asking.stop(), "BlackHoleSoakIT-" + round);
             Tally tally = load.stop();
-            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
-            tally.verify(cluster.node(leader.replica()).client());
-            tally.verifyEpochsDoNotOverlap();
+            tally.verify(cluster);
             return gap(cluster, tally, old);
         }
     }

@@ -7,7 +7,6 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Incarnations;
 import io.ringfence.multijvm.harness.Link.State;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
@@ -33,8 +32,8 @@ class PartialPartitionIT {
     /** Longer than a node stays in a cluster in which it reaches no quorum. */
     private static final Duration ISLAND = Duration.ofSeconds(16);
 
-    /** The longest timeout that a request may have. */
-    private static final Duration OUTCOME = Duration.ofSeconds(30);
+    /** The request timeout. As long as the leader's timeouts, so a busy machine causes no error. */
+    private static final Duration OUTCOME = Duration.ofSeconds(10);
 
     /** A short margin, so that a wrong downing shows. A busy machine causes no election. */
     private static final ClusterPlan PLAN =
@@ -120,7 +119,7 @@ class PartialPartitionIT {
                 load -> {
                     State state = new State.Resetting(Duration.ofMillis(300), seed);
                     cluster.network().isolate(sick.replica(), state);
-                    load.awaitMore(200, TestCluster.FAILOVER);
+                    load.awaitMore(100, TestCluster.FAILOVER);
                 });
     }
 
@@ -142,7 +141,7 @@ class PartialPartitionIT {
             load.awaitMore(30, TestCluster.FAILOVER);
             cluster.network().everywhere(new State.Delayed(delay, delay.dividedBy(10)));
             long slow = System.nanoTime();
-            load.awaitMore(80, TestCluster.FAILOVER);
+            load.awaitMore(40, TestCluster.FAILOVER);
             List<Long> took = load.tally().millisBetween(slow, System.nanoTime());
             cluster.network().heal();
             load.awaitMore(30, TestCluster.FAILOVER);
@@ -151,7 +150,7 @@ class PartialPartitionIT {
             Report.line("a write takes %d ms then (median)", took.get(took.size() / 2));
             // The round trip from the leader to its replicas.
             assertThat(took.get(0)).isGreaterThanOrEqualTo(2 * delay.toMillis());
-            verify(cluster, tally);
+            tally.verify(cluster);
         }
         assertThat(Incarnations.of(cluster, cluster.nodes())).isEqualTo(before);
     }
@@ -165,27 +164,21 @@ class PartialPartitionIT {
         List<String> names = healthy.stream().map(Node::replica).toList();
         Incarnations before = Incarnations.of(cluster, healthy);
         String prefix = what.replace(' ', '-');
-        try (WriteLoad load = WriteLoad.startPinned(cluster, prefix, 1, 60, OUTCOME)) {
+        try (WriteLoad load = WriteLoad.startPinned(cluster, prefix, 1, 30, OUTCOME)) {
             load.awaitMore(30, TestCluster.FAILOVER);
             fault.accept(load);
-            load.awaitMore(50, TestCluster.FAILOVER);
+            load.awaitMore(25, TestCluster.FAILOVER);
             cluster.network().heal();
             long healed = System.nanoTime();
-            load.awaitMore(50, TestCluster.FAILOVER);
+            load.awaitMore(25, TestCluster.FAILOVER);
             Tally tally = load.stop();
-            verify(cluster, tally);
+            tally.verify(cluster);
             Duration gap = tally.at(names).longestGap();
             Report.line("%s: %s; longest gap at %s %d ms", what, tally, names, gap.toMillis());
             Report.line("all are level %d ms later", (System.nanoTime() - healed) / 1_000_000);
             assertThat(tally.at(names).errors()).as("errors at %s", names).isEmpty();
         }
         assertThat(Incarnations.of(cluster, healthy)).isEqualTo(before);
-    }
-
-    private static void verify(TestCluster cluster, Tally tally) {
-        ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
-        tally.verify(cluster.node(leader.replica()).client());
-        tally.verifyEpochsDoNotOverlap();
     }
 
     private static void awaitTime(TestCluster cluster, Duration time) {

@@ -18,6 +18,7 @@ import io.ringfence.multijvm.harness.load.HttpGateway;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -28,15 +29,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Partitions between nodes, while clients reach all of them. */
 @SharesCluster
 class PartitionIT {
-    private static final int CLIENTS = 4;
+    /** The clients with lease reads. Twice as many have linearizable reads. */
+    private static final int CLIENTS = 2;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER =
-            new ClusterExtension(
-                    ClusterPlan.three("network")
-                            .withProfile("default")
-                            .withJvm("-Dringfence.downing.replica-margin=1h")
-                            .withNetwork());
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.NETWORK);
 
     /** How the leader loses the others. */
     enum Loss {
@@ -82,23 +79,31 @@ class PartitionIT {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    @DisplayName("F10, G5 a leader is partitioned: the others continue without it, and it returns")
+    @DisplayName(
+            "C5, F10, F12, G5 a leader is partitioned: the others continue without it, and it"
+                    + " returns")
     void theMajorityContinues(Loss loss, TestCluster cluster) {
         ReplicaView old = cluster.awaitLeader(TestCluster.FAILOVER);
         String prefix = "f10-" + loss;
         long joinings = joinings(cluster);
-        List<Gateway> gateways = HttpGateway.several(cluster, CLIENTS, CLIENTS);
+        List<Gateway> gateways =
+                new ArrayList<>(HttpGateway.several(cluster, CLIENTS, CLIENTS, "lease"));
+        gateways.addAll(HttpGateway.several(cluster, 2 * CLIENTS, 2 * CLIENTS));
         try (WriteLoad load = WriteLoad.startPinned(cluster, prefix, 1, 60);
                 HistoryLoad asking = HistoryLoad.start(cluster, prefix + "-history", gateways)) {
-            load.awaitMore(50, TestCluster.FAILOVER);
+            load.awaitMore(30, TestCluster.FAILOVER);
             loss.befall(cluster.network(), old.replica());
             load.awaitAcknowledgedAbove(old.servingEpoch(), TestCluster.FAILOVER);
-            load.awaitMore(50, TestCluster.FAILOVER);
+            load.awaitMore(30, TestCluster.FAILOVER);
             ReplicaView next = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
             assertThat(next.replica()).isNotEqualTo(old.replica());
+            if (loss == Loss.BLACK_HOLE) {
+                // The old leader is not downed on its own side, so two leader actors exist at once.
+                assertThat(cluster.node(old.replica()).view()).get().matches(ReplicaView::isPlaced);
+            }
             cluster.network().heal();
             long healed = System.nanoTime();
-            load.awaitMore(50, TestCluster.FAILOVER);
+            load.awaitMore(30, TestCluster.FAILOVER);
             asking.awaitMore(100, TestCluster.FAILOVER);
             HistoryCheck.ofShort(asking.stop(), "PartitionIT-" + loss);
             Tally tally = load.stop();
@@ -110,8 +115,7 @@ class PartitionIT {
             long back = (System.nanoTime() - healed) / 1_000_000;
             Report.line("all are level %d ms after the network was whole again", back);
             assertThat(leader.servingEpoch()).as("one change").isEqualTo(next.servingEpoch());
-            tally.verify(cluster.node(leader.replica()).client());
-            tally.verifyEpochsDoNotOverlap();
+            tally.verify(cluster);
         }
         // A refused connection means that the process has exited, and then no margin applies.
         if (loss != Loss.CUT) {

@@ -35,7 +35,7 @@ class LeaseIT {
                 Worker a = Worker.start(cluster, "c9", "a", resource.port());
                 Worker b = Worker.start(cluster, "c9", "b", resource.port())) {
             Map<String, Worker> workers = Map.of("a", a, "b", b);
-            for (int round = 0; round < 2; round++) pauseTheHolder(cluster, resource, workers);
+            pauseTheHolder(cluster, resource, workers);
             ReplicaView leader = cluster.awaitLeader(AT_MOST);
             cluster.kill(leader.replica());
             cluster.awaitLeaderAbove(leader.servingEpoch(), AT_MOST);

@@ -39,13 +39,20 @@ class TimestampIT {
     @Test
     @DisplayName(
             "C8 leaders are killed, and new ones have clocks that are behind: timestamps strictly"
-                    + " increase, for all clients together")
+                + " increase, for all clients together, and a lease expires long before the clocks"
+                + " catch up")
     void timestampsIncreaseOverLeaders(TestCluster cluster) {
+        assertHealthNamesTheOuterClocks(cluster);
         ReplicaView right = cluster.awaitLeaderAt("r1");
+        NodeClient client = cluster.node("r2").client();
         try (TimestampLoad load = TimestampLoad.start(cluster, 4)) {
             load.awaitMore(TAKEN_BETWEEN, -1);
+            Await.done("a key is attached to the lease", () -> attach(client));
             cluster.kill(right.replica());
             load.awaitMore(TAKEN_BETWEEN, right.servingEpoch());
+            cluster.await("the key is gone", END, () -> client.get("alive").isRejected(404));
+            cluster.await("b has the lease", END, () -> acquire(client, "b", 60_000).isDone());
+
             cluster.start(right.replica());
             ReplicaView behind = cluster.awaitLeaderAbove(right.servingEpoch(), AT_MOST);
             assertThat(behind.replica()).isIn("r2", "r3");
@@ -59,23 +66,7 @@ class TimestampIT {
         }
     }
 
-    @Test
-    @DisplayName(
-            "the leader whose clock is 20 minutes ahead and the holder of a 3 s lease are killed:"
-                    + " another client acquires the lease long before the clocks catch up, and its"
-                    + " attached keys are gone")
-    void aLeaseExpiresInTimeUnderALeaderWhoseClockIsBehind(TestCluster cluster) {
-        ReplicaView ahead = cluster.awaitLeaderAt("r1");
-        NodeClient client = cluster.node("r2").client();
-        Await.done("a key is attached to the lease", () -> attach(client));
-        cluster.kill(ahead.replica());
-        cluster.awaitLeaderAbove(ahead.servingEpoch(), AT_MOST);
-        cluster.await("the key is gone", END, () -> client.get("alive").isRejected(404));
-        cluster.await("b has the lease", END, () -> acquire(client, "b", 60_000).isDone());
-    }
-
-    @Test
-    void healthNamesTheClocksThatDifferFromTheMiddleOne(TestCluster cluster) {
+    private static void assertHealthNamesTheOuterClocks(TestCluster cluster) {
         NodeClient client = cluster.node("r3").client();
         String warning =
                 "Warning: the clock of r1 is 20 min ahead of the agreed time; the clock of r3 is 30"

@@ -4,86 +4,53 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Workers;
 import io.ringfence.multijvm.primitives.Timestamps.Taken;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 
 /** Clients that take timestamps round-robin from the nodes, and record when. */
 final class TimestampLoad implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration INTERVAL = Duration.ofMillis(20);
-    private static final Duration STOP = Duration.ofSeconds(90);
+    private static final Duration INTERVAL = Duration.ofMillis(25);
 
     private final TestCluster cluster;
     private final Queue<Taken> taken = new ConcurrentLinkedQueue<>();
-    private final List<Thread> clients = new ArrayList<>();
-    private volatile boolean stopped;
-    private volatile Throwable failure;
+    private final Workers workers = new Workers();
 
     private TimestampLoad(TestCluster cluster, int clients) {
         this.cluster = cluster;
-        for (int client = 0; client < clients; client++) {
-            int number = client;
-            this.clients.add(new Thread(() -> take(number), "client-" + client));
-        }
+        workers.start(clients, INTERVAL, (client, number) -> take(client + number));
     }
 
     static TimestampLoad start(TestCluster cluster, int clients) {
-        TimestampLoad load = new TimestampLoad(cluster, clients);
-        load.clients.forEach(Thread::start);
-        return load;
+        return new TimestampLoad(cluster, clients);
     }
 
     /** Waits until that many more were issued in an epoch above the given one. */
     void awaitMore(int count, long epoch) {
-        long wanted = above(epoch) + count;
-        cluster.await(
-                count + " more timestamps are given above epoch " + epoch,
+        workers.awaitMore(
+                cluster,
+                count,
                 TestCluster.FAILOVER,
-                () -> failure != null || above(epoch) >= wanted);
-        checkClients();
-    }
-
-    private long above(long epoch) {
-        return taken.stream().filter(t -> t.epoch() > epoch).count();
+                () -> taken.stream().filter(t -> t.epoch() > epoch).count());
     }
 
     Timestamps stop() {
-        close();
-        checkClients();
+        workers.stop();
         return new Timestamps(List.copyOf(taken));
-    }
-
-    private void checkClients() {
-        if (failure != null) throw new AssertionError("a client failed", failure);
     }
 
     @Override
     public void close() {
-        stopped = true;
-        for (Thread client : clients) {
-            try {
-                client.join(STOP.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        workers.close();
     }
 
-    private void take(int client) {
-        try {
-            for (int turn = client; !stopped; turn++) {
-                List<Node> nodes = cluster.responsive();
-                takeAt(nodes.get(turn % nodes.size()), 1 + turn % 3);
-                LockSupport.parkNanos(INTERVAL.toNanos());
-            }
-        } catch (RuntimeException | AssertionError e) {
-            failure = e;
-        }
+    private void take(int turn) {
+        List<Node> nodes = cluster.responsive();
+        takeAt(nodes.get(turn % nodes.size()), 1 + turn % 3);
     }
 
     /** Timestamps whose response is lost are never reissued, and only leave a gap. */

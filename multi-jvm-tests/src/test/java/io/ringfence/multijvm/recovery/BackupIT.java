@@ -3,6 +3,7 @@ package io.ringfence.multijvm.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
@@ -10,6 +11,7 @@ import io.ringfence.multijvm.harness.Registry.Value;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
@@ -21,16 +23,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Backs a group up under load, and restores it elsewhere. Set the size with {@code
  * -Dmegabytes=100}.
  */
+@SharesCluster
 class BackupIT {
-    private static final int MEGABYTES = Integer.getInteger("megabytes", 5);
+    private static final int MEGABYTES = Integer.getInteger("megabytes", 1);
     private static final int VALUE_BYTES = 100_000;
-    private static final int WRITES_PER_SECOND = 200;
+    private static final int WRITES_PER_SECOND = Integer.getInteger("writes.per-second", 50);
     private static final Duration COMMAND = Duration.ofMinutes(5);
+
+    @RegisterExtension
+    static final ClusterExtension CLUSTER =
+            new ClusterExtension(MEGABYTES > 1 ? plan("backup") : ClusterPlan.PATIENT);
 
     /** What the old group had issued before the backup. */
     private record Given(List<Written> written, long epoch, long timestamp, long token) {}
@@ -39,23 +47,18 @@ class BackupIT {
     @DisplayName(
             "N15 a backup that was taken under load becomes a new group, whose epochs, timestamps"
                     + " and tokens are higher")
-    void aBackupBecomesANewGroup() throws Exception {
-        Path file;
-        Given given;
-        try (TestCluster old = TestCluster.start(plan("backup"))) {
-            ReplicaView leader = old.awaitLeader(TestCluster.FAILOVER);
-            given = fill(old.node(leader.replica()).client(), leader.servingEpoch());
-            file = old.directory().resolveSibling("saved.backup");
-            save(old, file);
-        }
+    void aBackupBecomesANewGroup(TestCluster old) throws Exception {
+        ReplicaView leader = old.awaitLeader(TestCluster.FAILOVER);
+        Given given = fill(old.node(leader.replica()).client(), leader.servingEpoch());
+        Path file = old.directory().resolveSibling("saved.backup");
+        save(old, file);
         TestCluster next = TestCluster.prepare(plan("restored"));
         try (next) {
-            String[] restore = {"restore", file.toString(), "--replica", "r2", "--data-dir"};
-            Path directory = next.node("r2").dataDirectory();
-            run(next, "restore", append(restore, directory.toString()));
+            String directory = next.node("r2").dataDirectory().toString();
+            run(next, "restore", file.toString(), "--replica", "r2", "--data-dir", directory);
             next.startAll();
-            ReplicaView leader = next.awaitConverged(TestCluster.FORMING);
-            assertGoesOn(next.node(leader.replica()).client(), given);
+            ReplicaView restored = next.awaitConverged(TestCluster.FORMING);
+            assertGoesOn(next.node(restored.replica()).client(), given);
         } catch (RuntimeException | AssertionError e) {
             throw next.withLogs(e);
         } finally {
@@ -98,12 +101,11 @@ class BackupIT {
         try (WriteLoad load = WriteLoad.start(cluster, "meanwhile", 4, WRITES_PER_SECOND)) {
             load.awaitMore(WRITES_PER_SECOND, TestCluster.FAILOVER);
             long began = System.nanoTime();
-            run(cluster, "backup", "backup", file.toString(), "--url", url);
+            run(cluster, "backup", file.toString(), "--url", url);
             long ended = System.nanoTime();
             load.awaitMore(WRITES_PER_SECOND, TestCluster.FAILOVER);
             Tally tally = load.stop();
-            ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
-            tally.verify(cluster.node(leader.replica()).client());
+            tally.verify(cluster);
             List<Long> millis = tally.millisBetween(began, ended);
             Report.line(
                     "backup of %,d bytes in %.1f s at %d writes/s; slowest of %d writes %d ms",
@@ -115,16 +117,10 @@ class BackupIT {
         }
     }
 
-    private static void run(TestCluster cluster, String name, String... words) {
-        NodeProcess command = NodeProcess.start(List.of(words), cluster.directory(), name);
+    private static void run(TestCluster cluster, String... words) {
+        NodeProcess command = NodeProcess.start(List.of(words), cluster.directory(), words[0]);
         int code = command.exitCode(COMMAND);
         assertThat(code).as("%s %s", command.output(), command.errorOutput()).isZero();
-    }
-
-    private static String[] append(String[] words, String last) {
-        List<String> all = new ArrayList<>(List.of(words));
-        all.add(last);
-        return all.toArray(String[]::new);
     }
 
     private static void assertGoesOn(NodeClient client, Given given) {

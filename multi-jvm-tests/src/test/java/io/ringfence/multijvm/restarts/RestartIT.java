@@ -8,6 +8,8 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Leadership;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.ProcessSet;
+import io.ringfence.multijvm.harness.Registry;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
@@ -42,40 +44,44 @@ class RestartIT {
             load.awaitMore(50, TestCluster.FAILOVER);
             Tally tally = load.stop();
             Report.line("all killed at once: %s", tally);
-            ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
-            tally.verify(cluster.node(leader.replica()).client());
-            tally.verifyEpochsDoNotOverlap();
+            tally.verify(cluster);
         }
         assertNoTermFell(views, cluster);
     }
 
     @Test
     @DisplayName(
-            "V10 entries that two replicas committed survive when one of them continues with a"
-                    + " lagging one")
+            "V10 SIGTERM stops each node and its database; entries that two replicas committed"
+                    + " survive when one of them continues with a lagging one")
     void aReplicaThatIsBehindDoesNotWin(TestCluster cluster) {
         write(cluster, "r1", "before", 42);
-        ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         List<ReplicaView> views = cluster.views();
-        cluster.killAll();
-        cluster.start("r1");
-        cluster.start("r2");
-        ReplicaView leader = cluster.awaitLeaderAbove(before.servingEpoch(), TestCluster.FORMING);
-        List<Written> without = write(cluster, leader.replica(), "without-r3", 3);
+        assertStopsCleanly(cluster, "r1");
+        List<Written> without = write(cluster, "r2", "without-r1", 3);
+        ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);
+        assertStopsCleanly(cluster, "r2");
+        assertStopsCleanly(cluster, "r3");
 
-        cluster.kill(leader.replica());
+        // The lagging replica is the first seed, and so the first candidate.
+        cluster.start("r1");
         cluster.start("r3");
-        cluster.awaitLeaderAbove(leader.servingEpoch(), TestCluster.FORMING);
+        cluster.awaitLeaderAbove(before.servingEpoch(), TestCluster.FORMING);
         for (Node node : cluster.responsive()) {
             for (Written written : without) {
-                assertThat(
-                                Await.done("it is read", () -> node.client().get(written.key()))
-                                        .version())
-                        .isEqualTo(written.version());
+                Registry.Value read =
+                        Await.done("it is read", () -> node.client().get(written.key()));
+                assertThat(read.version()).isEqualTo(written.version());
             }
         }
         cluster.settle();
         assertNoTermFell(views, cluster);
+    }
+
+    private static void assertStopsCleanly(TestCluster cluster, String replica) {
+        ProcessSet database = cluster.node(replica).database();
+        assertThat(database.alive()).isNotEmpty();
+        assertThat(cluster.stop(replica)).isIn(0, 143);
+        assertThat(database.alive()).isEmpty();
     }
 
     @Test

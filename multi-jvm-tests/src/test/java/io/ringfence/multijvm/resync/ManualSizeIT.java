@@ -100,7 +100,7 @@ class ManualSizeIT {
     }
 
     private static String[] optionsOfTheUnit() {
-        try (Stream<String> lines = Files.lines(Path.of("../docs/deploy/ringfence.service"))) {
+        try (Stream<String> lines = Files.lines(Path.of("../deploy/ringfence.service"))) {
             return lines.filter(line -> line.startsWith("ExecStart="))
                     .flatMap(line -> Pattern.compile("(?<= )-X\\S+").matcher(line).results())
                     .map(MatchResult::group)

@@ -7,17 +7,16 @@ import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Registry.Item;
 import io.ringfence.multijvm.harness.Registry.Written;
+import io.ringfence.multijvm.harness.load.Workers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 
 /** Clients that fill a set of keys with large values, and then overwrite them at random. */
 final class Overwrites implements AutoCloseable {
@@ -35,8 +34,7 @@ final class Overwrites implements AutoCloseable {
     private final Set<String> uncertain = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Integer> rejections = new ConcurrentHashMap<>();
     private final AtomicInteger acknowledged = new AtomicInteger();
-    private List<CompletableFuture<Void>> clients = List.of();
-    private volatile boolean stopped;
+    private final Workers workers = new Workers();
 
     Overwrites(NodeClient client, int keys, int valueBytes) {
         this.client = client;
@@ -46,10 +44,7 @@ final class Overwrites implements AutoCloseable {
 
     /** Writes each key once. */
     void fill() {
-        IntStream.range(0, CLIENTS)
-                .mapToObj(number -> run(() -> fill(number)))
-                .toList()
-                .forEach(CompletableFuture::join);
+        Workers.runOnce(CLIENTS, this::fill);
     }
 
     private void fill(int number) {
@@ -61,21 +56,14 @@ final class Overwrites implements AutoCloseable {
 
     /** Starts to overwrite, at most that often. */
     void start(int writesPerSecond) {
-        long pauseNanos = Duration.ofSeconds(CLIENTS).toNanos() / writesPerSecond;
-        clients =
-                IntStream.range(0, CLIENTS)
-                        .mapToObj(number -> run(() -> overwrite(number, pauseNanos)))
-                        .toList();
+        workers.start(
+                CLIENTS, Duration.ofSeconds(CLIENTS).dividedBy(writesPerSecond), this::overwrite);
     }
 
     /** Each client has keys of its own, so the writes of a key are in order. */
-    private void overwrite(int number, long pauseNanos) {
-        Random random = new Random(number);
-        while (!stopped) {
-            long nextNanos = System.nanoTime() + pauseNanos;
-            put(random.nextInt(keys / CLIENTS) * CLIENTS + number, random.nextLong());
-            LockSupport.parkNanos(nextNanos - System.nanoTime());
-        }
+    private void overwrite(int worker, int number) {
+        SplittableRandom random = new SplittableRandom((long) number * CLIENTS + worker);
+        put(random.nextInt(keys / CLIENTS) * CLIENTS + worker, random.nextLong());
     }
 
     private Answer<Written> put(int number, long seed) {
@@ -98,10 +86,6 @@ final class Overwrites implements AutoCloseable {
         char[] letters = new char[valueBytes];
         for (int i = 0; i < valueBytes; i++) letters[i] = (char) ('0' + random.nextInt(64));
         return new String(letters);
-    }
-
-    private static CompletableFuture<Void> run(Runnable work) {
-        return CompletableFuture.runAsync(work, task -> new Thread(task, "overwrites").start());
     }
 
     int acknowledged() {
@@ -130,7 +114,6 @@ final class Overwrites implements AutoCloseable {
 
     @Override
     public void close() {
-        stopped = true;
-        clients.forEach(CompletableFuture::join);
+        workers.stop();
     }
 }

@@ -23,18 +23,20 @@ class RebuildsIT {
     private static final String LOCK_CHUNKS =
             "SET idle_in_transaction_session_timeout = 0; LOCK TABLE ringfence_chunk";
 
-    private TillCluster tills;
+    private Tills tills;
     private TestCluster cluster;
 
     @BeforeEach
     void prepare(TestInfo test) {
-        tills = new TillCluster("till-" + test.getTestMethod().orElseThrow().getName());
-        cluster = tills.nodes();
+        cluster =
+                TestCluster.prepare(
+                        Tills.plan("till-" + test.getTestMethod().orElseThrow().getName()));
+        tills = new Tills(cluster);
     }
 
     @AfterEach
     void end() {
-        tills.close();
+        cluster.close();
     }
 
     @Test
@@ -46,7 +48,7 @@ class RebuildsIT {
 
         cluster.kill("r2");
         tills.start("r2", 1, NodeProcess.jar());
-        tills.await("r2 takes the skipped snapshot", () -> tills.snapshotIndex("r2") == 100);
+        cluster.await("r2 takes the skipped snapshot", () -> tills.snapshotIndex("r2") == 100);
         cluster.kill("r2");
         tills.start("r2");
         cluster.awaitLeaderAt("r1");
@@ -55,13 +57,13 @@ class RebuildsIT {
         cluster.killAndWipe("r3");
         tills.newEpoch();
         tills.start("r3");
-        tills.await("r3 has a snapshot", () -> tills.snapshotIndex("r3") > 0);
-        cluster.awaitConverged(TillCluster.WITHIN);
+        cluster.await("r3 has a snapshot", () -> tills.snapshotIndex("r3") > 0);
+        cluster.awaitConverged(TestCluster.FORMING);
         assertThat(tills.total("r3")).contains(total);
         tills.snapshot("r1");
         for (String replica : ALL) tills.awaitTotal(replica, total);
-        assertThat(tills.hasLogged("r1", "r2 differs at")).isTrue();
-        assertThat(tills.hasLogged("r1", "CRITICAL")).isFalse();
+        assertThat(cluster.node("r1").hasLogged("r2 differs at")).isTrue();
+        assertThat(cluster.node("r1").hasLogged("CRITICAL")).isFalse();
     }
 
     /** All running replicas have a snapshot after 40 deposits, and skip the one at entry 100. */
@@ -83,14 +85,14 @@ class RebuildsIT {
         passASkippedSnapshot();
         cluster.kill("r2");
         tills.start("r2");
-        tills.await("r2 takes the skipped snapshot", () -> tills.snapshotIndex("r2") == 100);
+        cluster.await("r2 takes the skipped snapshot", () -> tills.snapshotIndex("r2") == 100);
         tills.newEpoch();
 
         Login.to(cluster.node("r1")).during(LOCK_CHUNKS, this::loseTheSourceDuringATransfer);
         cluster.await(
                 "a write is done", TestCluster.FAILOVER, () -> tills.tryDeposit("r1").isPresent());
         tills.awaitTotal("r3", tills.deposit("r1", 1));
-        assertThat(tills.hasLogged("r1", "committed nothing for")).isTrue();
+        assertThat(cluster.node("r1").hasLogged("committed nothing for")).isTrue();
     }
 
     /** No chunk can be read meanwhile, so the leader has a quorum that commits nothing. */
@@ -100,7 +102,7 @@ class RebuildsIT {
                         LOCK_CHUNKS,
                         () -> {
                             tills.start("r3");
-                            tills.await("r3 fetches a snapshot", this::r3Fetches);
+                            cluster.await("r3 fetches a snapshot", this::r3Fetches);
                             cluster.kill("r2");
                         });
         assertThat(tills.tryDeposit("r1")).isEmpty();
@@ -125,18 +127,18 @@ class RebuildsIT {
         cluster.awaitLeaderAt("r2");
         cluster.killAndWipe("r3");
         tills.start("r3", 1, NodeProcess.jar());
-        cluster.awaitConverged(TillCluster.WITHIN);
-        tills.await(
+        cluster.awaitConverged(TestCluster.FORMING);
+        cluster.await(
                 "r3 stays out",
                 () -> {
                     tills.deposit("r1", 20);
                     tills.snapshot("r1", "r2");
-                    return tills.hasLogged("r3", "It stays out");
+                    return cluster.node("r3").hasLogged("It stays out");
                 });
         assertThat(tills.total("r3")).isEmpty();
-        tills.await("the health says why", () -> health().contains("It stays out"));
+        cluster.await("the health says why", () -> health().contains("It stays out"));
 
-        cluster.awaitLeader(TillCluster.WITHIN);
+        cluster.awaitLeader(TestCluster.FORMING);
         cluster.kill("r3");
         tills.start("r3");
         tills.awaitTotal("r3", tills.deposit("r1", 1));

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,10 +32,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @SharesCluster
 class ResyncIT {
     private static final int SNAPSHOT_ENTRIES = 200;
+    private static final int TAIL_ENTRIES = 50;
 
     private static final int CLIENTS = 8;
     private static final int WRITES_PER_SECOND = 200;
-    private static final int PAST_THE_LOG = 600;
 
     /** The entries since the last snapshot, plus those appended while it was taken. */
     private static final int ROWS_MAX = 301;
@@ -66,42 +67,69 @@ class ResyncIT {
     @Tag("promise")
     @DisplayName("N4 a follower that lags behind the compacted log catches up while clients write")
     void aLaggingFollowerCatchesUp(TestCluster cluster) {
-        Node away = follower(cluster);
-        try (WriteLoad load = WriteLoad.start(cluster, "n4", CLIENTS, WRITES_PER_SECOND)) {
-            load.awaitMore(100, WRITING);
+        Node away = cluster.awaitFollowerNode();
+        try (WriteLoad load = WriteLoad.start(cluster, "n4", 4, 40)) {
+            load.awaitMore(10, WRITING);
             long last = Await.done("it responds", () -> away.client().status()).lastIndex();
             cluster.kill(away.replica());
-            load.awaitMore(PAST_THE_LOG, WRITING);
+            compactPast(last, cluster);
+            replaceTheLeader(cluster);
             cluster.start(away.replica());
             cluster.await(
                     away.replica() + " has a snapshot of what it missed",
-                    WRITING,
                     () -> away.view().filter(v -> v.snapshotIndex() > last).isPresent());
-            load.awaitMore(100, WRITING);
+            load.awaitMore(20, WRITING);
             Tally tally = load.stop();
             Report.line("a follower away past the log: %s", tally);
             ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
+            assertReceivedASnapshot(away);
             tally.verify(cluster.node(leader.replica()).client());
-            assertItLeadsWithAll(cluster, leader, tally);
+            // As the next leader, the replica serves from the state that it received.
+            cluster.lead(away.replica());
+            tally.verify(away.client());
         }
     }
 
-    /** As the next leader, the replica serves from the state that it received. */
-    private static void assertItLeadsWithAll(TestCluster cluster, ReplicaView old, Tally tally) {
-        cluster.kill(old.replica());
-        ReplicaView next = cluster.awaitLeaderAbove(old.servingEpoch(), TestCluster.FAILOVER);
-        tally.verify(cluster.node(next.replica()).client());
+    /** Writes and takes snapshots until no running replica has the entry after that index. */
+    private static void compactPast(long index, TestCluster cluster) {
+        NodeClient client = cluster.awaitLeaderNode().client();
+        cluster.await(
+                "the logs are compacted",
+                () -> {
+                    IntStream.range(0, TAIL_ENTRIES)
+                            .mapToObj(i -> client.putLater("filler/" + i, "value"))
+                            .toList()
+                            .forEach(CompletableFuture::join);
+                    cluster.snapshot();
+                    return cluster.responsive().stream()
+                            .allMatch(
+                                    node ->
+                                            node.get("/v1/status").path("retainedFrom").asLong()
+                                                    > index + TAIL_ENTRIES);
+                });
+    }
+
+    /**
+     * A leader keeps the entries in memory for a replica that has responded recently. Its successor
+     * has only the compacted log of a replica.
+     */
+    private static void replaceTheLeader(TestCluster cluster) {
+        List<Node> others = cluster.others(cluster.awaitLeaderNode().replica());
+        cluster.lead(others.stream().filter(Node::isRunning).findFirst().orElseThrow().replica());
+    }
+
+    /** The replica did not take its snapshot itself. */
+    private static void assertReceivedASnapshot(Node node) {
+        Metrics metrics = new Metrics(node.client().metrics().done());
+        assertThat(metrics.value("ringfence_chunk_bytes_total", "way=\"received\"")).isPositive();
     }
 
     @Test
     @DisplayName("V13 a wiped replica is rebuilt from a snapshot, and only then votes and is ready")
     void aWipedReplicaIsRebuilt(TestCluster cluster) {
-        Node wiped = follower(cluster);
-        NodeClient client = cluster.node(leader(cluster).replica()).client();
-        for (int i = 0; i < 300; i++) {
-            String key = "v13/" + i;
-            Await.done(key + " is written", () -> client.put(key, "value"));
-        }
+        Node wiped = cluster.awaitFollowerNode();
+        NodeClient client = cluster.awaitLeaderNode().client();
+        compactPast(0, cluster);
         cluster.killAndWipe(wiped.replica());
         Await.done("a write is done without it", () -> client.put("v13/meanwhile", "x"));
         cluster.start(wiped.replica());
@@ -111,19 +139,19 @@ class ResyncIT {
                 () -> wiped.client().raw("GET", "/health/ready", new byte[0]).isDone());
         assertThat(Await.done("it responds", () -> wiped.client().status()).role())
                 .isIn("follower", "leader");
-        cluster.awaitConverged(TestCluster.FORMING);
-        ReplicaView leader = leader(cluster);
-        for (Node other : cluster.nodes()) {
-            boolean third =
-                    !other.replica().equals(wiped.replica())
-                            && !other.replica().equals(leader.replica());
-            if (third) cluster.kill(other.replica());
-        }
-        Node home = cluster.node(leader.replica());
+        String leader = cluster.awaitConverged(TestCluster.FORMING).replica();
+        assertReceivedASnapshot(wiped);
+        Node third =
+                cluster.others(leader).stream()
+                        .filter(node -> !node.equals(wiped))
+                        .findFirst()
+                        .orElseThrow();
+        third.pause();
         cluster.await(
                 "a write is acknowledged by two, one of which was wiped",
                 TestCluster.FAILOVER,
-                () -> home.client().put("v13/after", "x").isDone());
+                () -> cluster.node(leader).client().put("v13/after", "x").isDone());
+        third.resume();
     }
 
     @Test
@@ -162,18 +190,14 @@ class ResyncIT {
     void incrementsAroundASnapshotCountOnce(TestCluster cluster) {
         SharedCounter counter = new SharedCounter(cluster, "n3", 2);
         counter.incrementTo(INCREMENTS_BEFORE);
-        Node wiped = follower(cluster);
+        Node wiped = cluster.awaitFollowerNode();
         CompletableFuture<Void> counting =
                 CompletableFuture.runAsync(() -> counter.incrementTo(INCREMENTS));
         cluster.killAndWipe(wiped.replica());
         cluster.start(wiped.replica());
         counting.join();
         cluster.awaitConverged(TestCluster.FORMING);
-        // The replica did not take this snapshot itself.
-        assertThat(
-                        new Metrics(wiped.client().metrics().done())
-                                .value("ringfence_chunk_bytes_total", "way=\"received\""))
-                .isPositive();
+        assertReceivedASnapshot(wiped);
         cluster.awaitLeaderAt(wiped.replica());
         assertThat(counter.total()).isEqualTo(INCREMENTS);
     }
@@ -183,7 +207,7 @@ class ResyncIT {
     @DisplayName(
             "V20 the node that the leader is placed on was wiped: another leads, and rebuilds it")
     void aLeaderOnAWipedNodeStepsDown(TestCluster cluster) {
-        ReplicaView before = leader(cluster);
+        ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);
         NodeClient client = cluster.node(before.replica()).client();
         for (int i = 0; i < 300; i++) client.put("v20/" + i, "value " + i).done();
         cluster.awaitConverged(TestCluster.FORMING);
@@ -209,7 +233,7 @@ class ResyncIT {
     @Tag("release")
     @DisplayName("N10 under steady writes a replica's tables stay short, and report their content")
     void aReplicasTablesStayShort(TestCluster cluster) {
-        Node looked = follower(cluster);
+        Node looked = cluster.awaitFollowerNode();
         List<Integer> events = new ArrayList<>();
         List<Integer> snapshots = new ArrayList<>();
         try (WriteLoad load = WriteLoad.start(cluster, "n10", CLIENTS, 2 * WRITES_PER_SECOND)) {
@@ -242,7 +266,7 @@ class ResyncIT {
     }
 
     private static void writeUntilASnapshotIsDue(TestCluster cluster) {
-        Node home = cluster.node(leader(cluster).replica());
+        Node home = cluster.awaitLeaderNode();
         while (home.view().orElseThrow().lastIndex() % SNAPSHOT_ENTRIES != 0) {
             home.client().put("n10/last", "x").done();
         }
@@ -251,17 +275,5 @@ class ResyncIT {
     private static boolean hasTwoSnapshots(Node node, long newest) {
         return node.view().filter(v -> v.snapshotIndex() == newest).isPresent()
                 && Tables.of(node).snapshots().size() == 2;
-    }
-
-    private static ReplicaView leader(TestCluster cluster) {
-        return cluster.awaitLeader(TestCluster.FAILOVER);
-    }
-
-    private static Node follower(TestCluster cluster) {
-        String leader = leader(cluster).replica();
-        return cluster.nodes().stream()
-                .filter(node -> !node.replica().equals(leader))
-                .reduce((first, second) -> second)
-                .orElseThrow();
     }
 }

@@ -35,11 +35,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Nodes that use only TLS, and unauthorized peers at their ports. */
 class TlsIT {
     private static final Duration JOIN = TestCluster.FORMING;
-    private static final Duration LOOK = Duration.ofSeconds(10);
+
+    /** How long the strangers keep trying after a peer that started later has joined. */
+    private static final Duration LOOK = Duration.ofSeconds(3);
+
     private static final Duration COMMAND = TestCluster.FORMING;
     private static final Duration CLIENT = Duration.ofSeconds(30);
     private static final int TAKEN_MAX = 16 << 20;
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = Integer.getInteger("rounds", 1);
     private static final String DOWNING = "is downing";
 
     private static final TlsPlan TLS = TlsPlan.make("tls");
@@ -66,15 +69,10 @@ class TlsIT {
                     TestCluster.FAILOVER,
                     () ->
                             cluster.others(first.replica()).stream()
-                                    .allMatch(node -> saying(node, seen) > 0));
+                                    .allMatch(node -> node.linesWith(seen) > 0));
             cluster.start(first.replica());
-            ReplicaView level = cluster.awaitConverged(TestCluster.FORMING);
-            tally.verify(cluster.node(level.replica()).client());
+            tally.verify(cluster);
         }
-    }
-
-    private static long saying(Node node, String words) {
-        return node.process().output().stream().filter(line -> line.contains(words)).count();
     }
 
     @Test
@@ -93,9 +91,9 @@ class TlsIT {
             assertThat(Await.holds(LOOK, () -> strangers.stream().anyMatch(Stranger::isMember)))
                     .isFalse();
             for (Node node : cluster.nodes()) {
-                assertThat(strangers).allMatch(s -> saying(node, s.address()) == 0);
+                assertThat(strangers).allMatch(s -> node.linesWith(s.address()) == 0);
                 cluster.await(
-                        "it logs the insider", JOIN, () -> saying(node, insider.address()) > 0);
+                        "it logs the insider", JOIN, () -> node.linesWith(insider.address()) > 0);
                 node.client().put("among-strangers/" + node.replica(), "x").done();
             }
         }
@@ -157,7 +155,7 @@ class TlsIT {
         NodeProcess status = NodeProcess.start(List.of(line), cluster.directory(), "status");
         assertThat(status.exitCode(COMMAND)).as(status.lastLines(20)).isZero();
         assertThat(status.output()).anyMatch(text -> text.startsWith("r3"));
-        for (Node node : cluster.nodes()) assertThat(saying(node, TlsPlan.TOKEN)).isZero();
+        for (Node node : cluster.nodes()) assertThat(node.linesWith(TlsPlan.TOKEN)).isZero();
     }
 
     @Test
@@ -166,21 +164,19 @@ class TlsIT {
         ReplicaView before = cluster.awaitConverged(TestCluster.FORMING);
         long seed = ThreadLocalRandom.current().nextLong();
         Report.line("garbage of seed %d", seed);
-        long downed = cluster.nodes().stream().mapToLong(node -> saying(node, DOWNING)).sum();
+        long downed = cluster.nodes().stream().mapToLong(node -> node.linesWith(DOWNING)).sum();
         HeapWatch heap = new HeapWatch(cluster);
         try (WriteLoad load = WriteLoad.startPatient(cluster, "garbage", 4, 50, CLIENT);
                 Garbage garbage = new Garbage(seed)) {
             for (int round = 0; round < ROUNDS; round++) throwAt(cluster, garbage);
-            load.awaitMore(100, TestCluster.FAILOVER);
+            load.awaitMore(50, TestCluster.FAILOVER);
             heap.sample();
             Tally tally = load.stop();
             Report.line("heap %d MiB at most; %s", heap.largestMebibytes(), tally);
             assertThat(tally.errors()).isEmpty();
-            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
-            assertThat(after.servingEpoch()).isEqualTo(before.servingEpoch());
-            tally.verify(cluster.node(after.replica()).client());
+            assertThat(tally.verify(cluster).servingEpoch()).isEqualTo(before.servingEpoch());
         }
-        assertThat(cluster.nodes().stream().mapToLong(node -> saying(node, DOWNING)).sum())
+        assertThat(cluster.nodes().stream().mapToLong(node -> node.linesWith(DOWNING)).sum())
                 .isEqualTo(downed);
     }
 

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -86,17 +85,12 @@ class CopiedReplicaIT {
             cluster.await(
                     "the leader sees that r2 forgot something",
                     TestCluster.FORMING,
-                    () -> said(cluster, "r2 had acknowledged all up to"));
+                    () -> cluster.node("r1").linesWith("r2 had acknowledged all up to") > 0);
             load.awaitMore(50, TestCluster.FAILOVER);
             Tally tally = load.stop();
             cluster.awaitConverged(TestCluster.FORMING);
             tally.verify(cluster.node("r2").client());
         }
-    }
-
-    private static boolean said(TestCluster cluster, String words) {
-        List<String> lines = cluster.node("r1").process().output();
-        return lines.stream().anyMatch(line -> line.contains(words));
     }
 
     /** Preserves permissions, which PostgreSQL checks. */

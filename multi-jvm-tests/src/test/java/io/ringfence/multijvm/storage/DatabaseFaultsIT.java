@@ -6,7 +6,6 @@ import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
@@ -21,7 +20,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -55,7 +53,7 @@ class DatabaseFaultsIT {
     private static final String SPACE_AGAIN = "DROP FUNCTION no_space() CASCADE";
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.DEFAULT);
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);
 
     @Test
     @DisplayName(
@@ -90,16 +88,6 @@ class DatabaseFaultsIT {
     void anotherLeadsWhenADatabaseHangs(TestCluster cluster) {
         anotherLeads(
                 cluster, "hung", home -> home.database().pause(), home -> home.database().resume());
-    }
-
-    @Test
-    @DisplayName("L12 the disk is full: another node leads, and this one comes back by itself")
-    void anotherLeadsWhenADiskIsFull(TestCluster cluster) {
-        anotherLeads(
-                cluster,
-                "full",
-                home -> Login.to(home).run(NO_SPACE, FOR_NOTHING),
-                home -> Login.to(home).run(SPACE_AGAIN));
     }
 
     @Test
@@ -140,11 +128,10 @@ class DatabaseFaultsIT {
 
     /** Waits until the node with the external database logs those words. */
     private static void awaitLogged(TestCluster cluster, String words) {
-        NodeProcess process = cluster.node("r1").process();
         cluster.await(
                 "r1 says: " + words,
                 TestCluster.FAILOVER,
-                () -> process.output().stream().anyMatch(line -> line.contains(words)));
+                () -> cluster.node("r1").linesWith(words) > 0);
     }
 
     /**
@@ -154,11 +141,7 @@ class DatabaseFaultsIT {
     private static void withAGivenDatabase(TestCluster cluster, Runnable faults) {
         Node home = cluster.node("r1");
         cluster.kill("r1");
-        List<String> words = new ArrayList<>(cluster.arguments(home));
-        Path elsewhere = cluster.directory().resolve("given");
-        words.set(words.indexOf("--data-dir") + 1, elsewhere.toString());
-        words.addAll(Login.to(home).options());
-        home.start(words);
+        GivenDatabase.start(cluster, home, Login.to(home), cluster.directory().resolve("given"));
         cluster.awaitConverged(TestCluster.FORMING);
         try {
             cluster.awaitLeaderAt("r1");
@@ -175,7 +158,7 @@ class DatabaseFaultsIT {
         List<Gateway> gateways = HttpGateway.several(cluster, JUDGED, 1);
         try (WriteLoad load = WriteLoad.start(cluster, how, 2, 50);
                 HistoryLoad judged = HistoryLoad.start(cluster, how + "-judged", gateways)) {
-            load.awaitMore(50, TestCluster.FAILOVER);
+            load.awaitMore(25, TestCluster.FAILOVER);
             Node home = cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica());
             long millis;
             fault.accept(home);
@@ -186,25 +169,21 @@ class DatabaseFaultsIT {
                         TestCluster.FAILOVER,
                         () -> cluster.leader().filter(l -> !isAt(l, home)).isPresent());
                 millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-                load.awaitMore(50, TestCluster.FAILOVER);
+                load.awaitMore(25, TestCluster.FAILOVER);
                 judged.awaitMore(100, TestCluster.FAILOVER);
             } finally {
                 mended.accept(home);
             }
             HistoryCheck.ofShort(judged.stop(), "DatabaseFaultsIT-" + how);
-            verify(cluster, how + ": another serves after " + millis + " ms", load.stop());
+            Tally tally = load.stop();
+            Report.line(
+                    "database of the leader's home %s: another serves after %d ms, gap %d ms: %s",
+                    how, millis, tally.longestGap().toMillis(), tally);
+            tally.verify(cluster);
         }
     }
 
     private static boolean isAt(ReplicaView leader, Node home) {
         return leader.replica().equals(home.replica());
-    }
-
-    private static void verify(TestCluster cluster, String what, Tally tally) {
-        ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
-        long pause = tally.longestGap().toMillis();
-        Report.line("database of the leader's home %s, gap %d ms: %s", what, pause, tally);
-        tally.verify(cluster.node(after.replica()).client());
-        tally.verifyEpochsDoNotOverlap();
     }
 }

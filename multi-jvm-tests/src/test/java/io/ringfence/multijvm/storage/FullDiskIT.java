@@ -27,7 +27,7 @@ class FullDiskIT {
     private static final int DISK_MEBIBYTES = 256;
 
     @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.DEFAULT);
+    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.SHORT_LOG);
 
     @Test
     @DisplayName(
@@ -62,11 +62,9 @@ class FullDiskIT {
             disk.free();
             cluster.awaitBack("r1", TestCluster.FORMING);
             Tally tally = load.stop();
-            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
+            ReplicaView after = tally.verify(cluster);
             Report.line("no space left: another serves after %d ms: %s", millis, tally);
             assertThat(after.servingEpoch()).isGreaterThan(old.servingEpoch());
-            tally.verify(cluster.node(after.replica()).client());
-            tally.verifyEpochsDoNotOverlap();
         }
     }
 }

@@ -7,7 +7,9 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,12 +22,22 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class GivenDatabaseIT {
     private static final Duration COMMAND = TestCluster.FORMING;
 
+    /**
+     * For a second process: a short wait for the lock, and a login that a busy machine may delay.
+     */
+    private static final List<String> SECOND =
+            List.of(
+                    "-Dringfence.session-lock.wait=1s",
+                    "-Dringfence.session-lock.properties.loginTimeout=60");
+
     @RegisterExtension
     static final ClusterExtension CLUSTER =
             new ClusterExtension(ClusterPlan.one("given-database").patient());
 
     @Test
-    @DisplayName("a node with --jdbc-url keeps its journal there, and the tools use it too")
+    @DisplayName(
+            "F18 a node with --jdbc-url keeps its journal there; a second process of the same"
+                    + " replica exits and names the owner; the tools use the database too")
     void aNodeUsesTheDatabaseItIsGiven(TestCluster cluster) {
         Node node = cluster.node("r1");
         node.client().put("where", "in the database").done();
@@ -33,14 +45,12 @@ class GivenDatabaseIT {
         assertThat(node.database().alive()).isNotEmpty();
 
         Path elsewhere = cluster.directory().resolve("elsewhere");
-        List<String> words = new ArrayList<>(cluster.arguments(node));
-        words.set(words.indexOf("--data-dir") + 1, elsewhere.toString());
-        words.addAll(Login.to(node).options());
-        node.start(words);
+        GivenDatabase.start(cluster, node, Login.to(node), elsewhere);
         cluster.awaitConverged(TestCluster.FORMING);
         assertThat(node.client().get("where").done().text()).isEqualTo("in the database");
         assertThat(elsewhere.resolve("postgres")).doesNotExist();
         node.client().put("where", "in a given database").done();
+        assertSecondProcessesExit(cluster, node);
 
         cluster.stop("r1");
         assertThat(node.database().alive()).as("it is not this node's to stop").isNotEmpty();
@@ -70,12 +80,43 @@ class GivenDatabaseIT {
 
     /** Asserts that the new group has this replica as its only voter. */
     private static void assertFoundedAnew(TestCluster cluster, Path directory) {
-        List<String> words = new ArrayList<>(List.of("found-anew", "--yes", "--replica", "r1"));
-        words.addAll(List.of("--data-dir", directory.toString()));
-        words.addAll(Login.to(cluster.node("r1")).options());
-        NodeProcess process = NodeProcess.start(words, cluster.directory(), "found-anew");
+        NodeProcess process = foundAnew(cluster, directory, "found-anew");
         assertThat(process.exitCode(COMMAND)).as(process.lastLines(20)).isZero();
         assertThat(process.output()).anyMatch(line -> line.startsWith("Replica r1 is now"));
         assertThat(cluster.node("r1").database().alive()).isNotEmpty();
+    }
+
+    private static NodeProcess foundAnew(TestCluster cluster, Path directory, String name) {
+        List<String> words = new ArrayList<>(List.of("found-anew", "--yes", "--replica", "r1"));
+        words.addAll(List.of("--data-dir", directory.toString()));
+        words.addAll(Login.to(cluster.node("r1")).options());
+        List<String> jvm = new ArrayList<>(SharedClasses.options());
+        jvm.addAll(SECOND);
+        return NodeProcess.start(jvm, words, cluster.directory(), name);
+    }
+
+    /** A second node starts with its own data directory, and a tool that writes as a node would. */
+    private static void assertSecondProcessesExit(TestCluster cluster, Node first) {
+        Login login = Login.to(first);
+        Node second = new Node("r1", cluster.directory().resolve("second"));
+        try (WriteLoad load = WriteLoad.start(cluster, "refused", 1, 20)) {
+            GivenDatabase.start(
+                    cluster, second, login, second.dataDirectory(), SECOND.toArray(String[]::new));
+            NodeProcess tool = foundAnew(cluster, first.dataDirectory(), "tool");
+            for (NodeProcess refused : List.of(second.process(), tool)) {
+                assertThat(refused.exitCode(COMMAND)).isEqualTo(1);
+                // The tool logs there, too.
+                assertThat(refused.errorOutput())
+                        .filteredOn(line -> line.startsWith("ringfence: "))
+                        .singleElement()
+                        .asString()
+                        .startsWith("ringfence: replica 'r1' of group 'registry'")
+                        .contains(login.url(), "process " + first.process().pid(), "at 127.0.0.1")
+                        .contains("connected since", "SELECT pg_terminate_backend(")
+                        .doesNotContain(login.password());
+            }
+            load.awaitMore(10, TestCluster.FAILOVER);
+            load.stop().verify(cluster);
+        }
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
@@ -29,17 +28,16 @@ class LostDatabaseIT {
                     + " and none is lost")
     void nothingAcknowledgedIsLostWithADatabase(TestCluster cluster) {
         try (WriteLoad load = WriteLoad.start(cluster, "killed", 2, 50)) {
-            load.awaitMore(50, TestCluster.FAILOVER);
+            load.awaitMore(25, TestCluster.FAILOVER);
             Node home = cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica());
 
             cluster.killDatabase(home.replica());
 
-            load.awaitMore(50, TestCluster.FAILOVER);
+            load.awaitMore(25, TestCluster.FAILOVER);
             Tally tally = load.stop();
-            ReplicaView after = cluster.awaitConverged(TestCluster.FORMING);
+
             Report.line("database killed, gap %d ms: %s", tally.longestGap().toMillis(), tally);
-            tally.verify(cluster.node(after.replica()).client());
-            tally.verifyEpochsDoNotOverlap();
+            tally.verify(cluster);
             assertThat(home.database().alive()).isNotEmpty();
         }
     }

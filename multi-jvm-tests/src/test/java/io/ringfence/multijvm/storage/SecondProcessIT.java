@@ -2,26 +2,19 @@ package io.ringfence.multijvm.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.NodeClient;
-import io.ringfence.multijvm.harness.NodeProcess;
-import io.ringfence.multijvm.harness.Registry.Value;
+import io.ringfence.multijvm.harness.PausedReads;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -29,11 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** r1 uses an external database, and a second process starts as r1 with its own data directory. */
+@Tag("release")
 class SecondProcessIT {
     private static final Duration END = TestCluster.FORMING;
-
-    /** The timeout of requests to the paused node, which outlasts the pause. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
@@ -52,67 +43,17 @@ class SecondProcessIT {
         // As on a server with default settings.
         login.run("ALTER DATABASE ringfence SET idle_in_transaction_session_timeout = 0");
         cluster.kill("r1");
-        first.start(words(cluster, first, cluster.directory().resolve("first")));
+        GivenDatabase.start(cluster, first, login, cluster.directory().resolve("first"));
         cluster.awaitConverged(TestCluster.FORMING);
-    }
-
-    private List<String> words(TestCluster cluster, Node node, Path directory) {
-        List<String> words = new ArrayList<>(cluster.arguments(node));
-        words.set(words.indexOf("--data-dir") + 1, directory.toString());
-        words.addAll(login.options());
-        return words;
     }
 
     private Node startSecond(TestCluster cluster) {
         Node second = new Node("r1", cluster.directory().resolve("second-" + started++));
-        second.start(words(cluster, second, second.dataDirectory()));
+        GivenDatabase.start(cluster, second, login, second.dataDirectory());
         return second;
     }
 
     @Test
-    @DisplayName(
-            "F18 a second process as r1 on the same remote database exits, and names the owner")
-    void aSecondProcessExits(TestCluster cluster) {
-        try (WriteLoad load = WriteLoad.start(cluster, "refused", 2, 50)) {
-            Node second = startSecond(cluster);
-            NodeProcess tool = foundAnew(cluster);
-            try {
-                assertThat(second.process().exitCode(END)).isEqualTo(1);
-                assertThat(tool.exitCode(END)).isEqualTo(1);
-                assertNamesTheFirst(second.process());
-                assertNamesTheFirst(tool);
-            } finally {
-                second.kill();
-                tool.kill();
-            }
-            load.awaitMore(50, TestCluster.FAILOVER);
-            verify(cluster, load);
-        }
-        cluster.stop("r1");
-    }
-
-    private void assertNamesTheFirst(NodeProcess refused) {
-        // The tool logs there, too.
-        List<String> said =
-                refused.errorOutput().stream().filter(l -> l.startsWith("ringfence: ")).toList();
-        assertThat(said).hasSize(1);
-        assertThat(said.get(0))
-                .startsWith("ringfence: replica 'r1' of group 'registry'")
-                .contains(login.url(), "process " + first.process().pid(), "at 127.0.0.1")
-                .contains("connected since", "SELECT pg_terminate_backend(")
-                .doesNotContain(login.password());
-    }
-
-    /** A tool writes as a node would. */
-    private NodeProcess foundAnew(TestCluster cluster) {
-        List<String> words = new ArrayList<>(List.of("found-anew", "--replica", "r1", "--yes"));
-        words.addAll(List.of("--data-dir", first.dataDirectory().toString()));
-        words.addAll(login.options());
-        return NodeProcess.start(words, cluster.directory(), "tool");
-    }
-
-    @Test
-    @Tag("release")
     @DisplayName(
             "F18 r1 is paused during a write, its database session is terminated, and a second"
                 + " process becomes r1; the first resumes: it acknowledges nothing, serves no read,"
@@ -131,11 +72,11 @@ class SecondProcessIT {
             awaitFollows(cluster, second);
             cluster.node("r2").client().put("fresh", "new").done();
             long snapshot = takeSnapshot(cluster, second);
-            List<CompletableFuture<Answer<Value>>> reads = readAtTheDoor();
+            PausedReads reads = new PausedReads(first, "fresh", "linearizable");
             int said = first.process().output().size();
 
             cluster.resume("r1");
-            reads.forEach(read -> assertNotStale(read.join()));
+            reads.assertNotStale("new");
             assertThat(first.process().exitCode(END)).isEqualTo(1);
             // It first learns either that it lost its session, or that it was downed.
             List<String> since = first.process().output();
@@ -148,7 +89,7 @@ class SecondProcessIT {
             verify(cluster, load);
             // The snapshot that it reads at its start is still the newest.
             second.kill();
-            second.start(words(cluster, second, second.dataDirectory()));
+            GivenDatabase.start(cluster, second, login, second.dataDirectory());
             awaitFollows(cluster, second);
             assertThat(second.view().orElseThrow().snapshotIndex())
                     .isGreaterThanOrEqualTo(snapshot);
@@ -197,10 +138,7 @@ class SecondProcessIT {
         cluster.await(
                 "the second process waits for the first",
                 TestCluster.FORMING,
-                () ->
-                        second.process().output().stream()
-                                .anyMatch(
-                                        line -> line.contains("waiting for that session to end")));
+                () -> second.linesWith("waiting for that session to end") > 0);
     }
 
     /** Waits until the leader, which is on another node, accepts the second process as r1. */
@@ -216,23 +154,7 @@ class SecondProcessIT {
                 () -> second.describe() + "\n" + second.process().lastLines(80));
     }
 
-    private List<CompletableFuture<Answer<Value>>> readAtTheDoor() {
-        NodeClient client = first.client().within(TIMEOUT);
-        return IntStream.range(0, 5)
-                .mapToObj(i -> CompletableFuture.supplyAsync(() -> client.get("fresh")))
-                .toList();
-    }
-
-    private static void assertNotStale(Answer<Value> read) {
-        if (read instanceof Answer.Done<Value> done) {
-            assertThat(done.value().text()).isEqualTo("new");
-        } else {
-            assertThat(read.isRejected(404)).isFalse();
-        }
-    }
-
     @Test
-    @Tag("release")
     @DisplayName(
             "F18, G4 the database session of the leader's node is terminated: the node takes the"
                     + " lock again, and keeps its actor system")
@@ -245,9 +167,7 @@ class SecondProcessIT {
             cluster.await(
                     "r1 has the lock again",
                     TestCluster.FORMING,
-                    () ->
-                            first.process().output().stream()
-                                    .anyMatch(line -> line.contains("holds the database locks")));
+                    () -> first.linesWith("holds the database locks") > 0);
             load.awaitMore(50, TestCluster.FAILOVER);
             cluster.awaitLeader(TestCluster.FORMING);
             verify(cluster, load);

@@ -4,17 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.BuildsAhead;
-import io.ringfence.multijvm.machines.ShopCluster;
+import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.machines.ShopLoad;
-import io.ringfence.multijvm.machines.ShopNode;
 import io.ringfence.multijvm.machines.ShopRelease;
-import io.ringfence.multijvm.machines.ShopRelease.Kind;
 import io.ringfence.multijvm.machines.ShopSession;
+import io.ringfence.multijvm.machines.Shops;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -29,8 +30,9 @@ class DataFormatUpgradeIT {
     private static final int NEWEST = 3;
 
     /** A short tail, so that a replica that was down needs a snapshot. */
-    private static final String SETTINGS =
-            "ringfence.snapshots { tail-entries = 2, tail-size = 1 }";
+    private static final String[] SHORT_TAIL = {
+        "-Dringfence.snapshots.tail-entries=2", "-Dringfence.snapshots.tail-size=1"
+    };
 
     private static final Pattern RESTORED =
             Pattern.compile("restored the state from snapshot \\d+/(\\d+)");
@@ -41,9 +43,10 @@ class DataFormatUpgradeIT {
     private final List<String> commands = new ArrayList<>();
 
     private final List<Answer<JsonNode>> responses = new ArrayList<>();
-    private ShopRelease earlier;
-    private ShopRelease today;
-    private ShopCluster cluster;
+    private Application earlier;
+    private Application today;
+    private TestCluster cluster;
+    private Shops shops;
     private ShopSession session;
 
     @BuildsAhead.Build
@@ -59,22 +62,22 @@ class DataFormatUpgradeIT {
     @Test
     @DisplayName("E10 the data format rises with the last node, and the replicas stay equal")
     void theFormatRisesWithTheLastNode() throws IOException {
-        upgrade(Kind.EVENTS_VALUES);
+        upgrade(ShopRelease.EVENTS_VALUES);
     }
 
     @Test
     @DisplayName("E10 the data format also rises for a state machine whose log contains commands")
     void theFormatRisesForALogOfCommands() throws IOException {
-        upgrade(Kind.COMMANDS_VALUES);
+        upgrade(ShopRelease.COMMANDS_VALUES);
     }
 
-    private void upgrade(Kind kind) throws IOException {
-        earlier = ShopRelease.of(kind, BEFORE_FORMATS, released().jar());
-        today = ShopRelease.of(kind);
-        cluster =
-                ShopCluster.start(
-                        "shop-format-" + kind, earlier, ShopCluster.PATIENT + "\n" + SETTINGS);
-        session = ShopSession.open(cluster, "r1");
+    private void upgrade(ShopRelease kind) throws IOException {
+        earlier = kind.compile(BEFORE_FORMATS, released().jar());
+        today = kind.compile("today");
+        ClusterPlan plan = ClusterPlan.three("shop-format-" + kind).patient().withJvm(SHORT_TAIL);
+        cluster = TestCluster.start(plan, earlier, earlier, earlier);
+        shops = new Shops(cluster);
+        session = ShopSession.open(shops, "r1");
         List<ShopLoad.PlacedOrder> asked;
         try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 2)) {
             writeAndCompare(load);
@@ -87,18 +90,19 @@ class DataFormatUpgradeIT {
             replaceBySnapshot("r2", today, load);
             asked = load.stop();
         }
-        ShopLoad.verify(asked, cluster.awaitEqual());
+        ShopLoad.verify(asked, shops.awaitEqual());
         assertThat(asked).anyMatch(each -> each.isRefusedBy("at most 5"));
-        JsonNode arrivals = arrivals();
+        // The order of the map in the state must be the same on all replicas.
+        JsonNode arrivals = shops.awaitEqual(ARRIVALS);
 
         cluster.nodes().forEach(this::stop);
         verifyThatTheEarlierBuildRefusesTheData("r3");
-        cluster.nodes().forEach(node -> cluster.begin(node.replica(), today));
-        ShopLoad.verify(asked, cluster.awaitEqual());
-        assertThat(arrivals()).isEqualTo(arrivals);
+        cluster.nodes().forEach(node -> cluster.start(node.replica(), today));
+        ShopLoad.verify(asked, shops.awaitEqual());
+        assertThat(shops.awaitEqual(ARRIVALS)).isEqualTo(arrivals);
         assertFormat(NEWEST, "r1", "r2", "r3");
         repeatTheSession();
-        cluster.snapshot("r1");
+        cluster.snapshot();
         cluster.nodes().forEach(this::assertHealthy);
     }
 
@@ -108,23 +112,23 @@ class DataFormatUpgradeIT {
         cluster.lead("r1");
         writeAndCompare(load);
         stop(cluster.node("r2"));
-        cluster.begin("r2", today);
-        cluster.awaitBack();
+        cluster.start("r2", today);
+        cluster.awaitBack("r2", TestCluster.FORMING);
         replaceBySnapshot("r3", earlier, load);
         cluster.lead("r3");
         writeAndCompare(load);
         stop(cluster.node("r2"));
-        cluster.begin("r2", earlier);
-        cluster.awaitBack();
+        cluster.start("r2", earlier);
+        cluster.awaitBack("r2", TestCluster.FORMING);
         writeAndCompare(load);
         replaceBySnapshot("r2", today, load);
         writeAndCompare(load);
     }
 
     /** The others compact their logs while the node is down. */
-    private void replaceBySnapshot(String replica, ShopRelease release, ShopLoad load) {
+    private void replaceBySnapshot(String replica, Application release, ShopLoad load) {
         stop(cluster.node(replica));
-        String leader = cluster.awaitLeaderOtherThan(replica);
+        String leader = cluster.awaitLeaderNode().replica();
         String other =
                 Stream.of("r1", "r2", "r3")
                         .filter(r -> !r.equals(replica) && !r.equals(leader))
@@ -135,13 +139,13 @@ class DataFormatUpgradeIT {
         cluster.await(
                 "the logs are compacted",
                 () -> {
-                    cluster.snapshot(leader);
+                    cluster.snapshot();
                     return status(other, "retainedFrom") > missing;
                 });
         // The leader still has the entries in memory, and its successor does not.
         cluster.lead(other);
-        cluster.begin(replica, release);
-        cluster.awaitBack();
+        cluster.start(replica, release);
+        cluster.awaitBack(replica, TestCluster.FORMING);
         cluster.await(
                 replica + " has installed a snapshot",
                 () ->
@@ -151,10 +155,7 @@ class DataFormatUpgradeIT {
     }
 
     private long status(String replica, String field) {
-        String all = cluster.own(cluster.node(replica)).path("all").asText();
-        Matcher number = Pattern.compile(field + "=(\\d+)").matcher(all);
-        assertThat(number.find()).as(all).isTrue();
-        return Long.parseLong(number.group(1));
+        return cluster.node(replica).get("/v1/status").required(field).longValue();
     }
 
     /** The snapshot makes the replicas compare the state and what the session remembers. */
@@ -163,7 +164,7 @@ class DataFormatUpgradeIT {
                 .isEqualTo(Double.parseDouble("2e23"));
         assertThat(submit(6).rejected().detail()).contains("at most 5");
         load.awaitMore(10);
-        cluster.snapshot("r1");
+        cluster.snapshot();
         load.awaitMore(10);
         repeatTheSession();
     }
@@ -189,26 +190,15 @@ class DataFormatUpgradeIT {
         }
     }
 
-    /** The order of the map in the state, which must be the same on all replicas. */
-    private JsonNode arrivals() {
-        List<JsonNode> all =
-                cluster.nodes().stream()
-                        .map(node -> cluster.ask(node.replica(), "/own", ARRIVALS).done())
-                        .map(answer -> answer.get("reply"))
-                        .toList();
-        assertThat(all).containsOnly(all.get(0));
-        return all.get(0);
-    }
-
     private void verifyThatTheEarlierBuildRefusesTheData(String replica) {
-        ShopNode node = cluster.node(replica);
-        cluster.begin(replica, earlier);
+        Node node = cluster.node(replica);
+        cluster.start(replica, earlier);
         cluster.await(
                 "the earlier build refuses the journal",
                 () ->
                         output(node).contains("this version reads E1 to E3")
                                 || output(node).contains("of no kind known here"));
-        if (node.place().isRunning()) node.stop();
+        if (node.isRunning()) cluster.stop(node.replica());
     }
 
     private void assertFormat(int format, String... replicas) {
@@ -219,26 +209,26 @@ class DataFormatUpgradeIT {
     }
 
     private boolean hasFormat(String replica, int format) {
-        String status = cluster.own(cluster.node(replica)).path("all").asText();
+        String status = shops.status(replica);
         return status.contains("knownFormat=" + NEWEST + ", format=" + format);
     }
 
-    private void stop(ShopNode node) {
+    private void stop(Node node) {
         assertHealthy(node);
-        node.stop();
+        cluster.stop(node.replica());
     }
 
-    private void assertHealthy(ShopNode node) {
-        assertThat(node.place().process().output())
+    private void assertHealthy(Node node) {
+        assertThat(node.process().output())
                 .noneMatch(line -> line.contains("CRITICAL"))
                 .noneMatch(line -> line.contains("differ"))
                 .noneMatch(line -> line.contains("needs a later release"));
-        cluster.await(node.replica() + " answers", () -> !cluster.own(node).isMissingNode());
-        assertThat(cluster.own(node).path("all").asText())
+        cluster.await(node.replica() + " answers", () -> node.view().isPresent());
+        assertThat(shops.status(node.replica()))
                 .contains("quarantine=Optional.empty", "halted=Optional.empty");
     }
 
-    private static String output(ShopNode node) {
-        return String.join("\n", node.place().process().output());
+    private static String output(Node node) {
+        return String.join("\n", node.process().output());
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringfence.multijvm.harness.BuildsAhead;
 import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Terminal;
 import io.ringfence.multijvm.harness.TestCluster;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Ringfence as it was released, built from its commit: once, and kept below {@code target}.
@@ -114,6 +116,7 @@ public record ReleasedBuild(Path root) {
 
     /** Options of a JVM that runs its jar, and not today's. */
     List<String> jvm() {
-        return List.of("-jar", jar().toString());
+        return Stream.concat(NodeProcess.optionsOf(jar()).stream(), Stream.of("-jar", jar() + ""))
+                .toList();
     }
 }

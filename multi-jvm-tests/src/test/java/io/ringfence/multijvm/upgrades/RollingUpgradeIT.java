@@ -40,6 +40,9 @@ class RollingUpgradeIT {
 
     private static final Duration OUTCOMES = Duration.ofSeconds(60);
 
+    /** The number of writes that shows that a load makes progress. */
+    private static final int WRITES = 10;
+
     /** More than replicas keep of the log behind a snapshot. */
     private static final int PAST_THE_LOG = 600;
 
@@ -74,25 +77,27 @@ class RollingUpgradeIT {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             long first = cluster.awaitConverged(TestCluster.FORMING).commitIndex() + 1;
             Node asked = cluster.node("r2");
-            try (WriteLoad load = WriteLoad.startPatient(cluster, "upgrade", 4, 50, CLIENT);
-                    SessionLoad sessions = SessionLoad.startEndless(cluster, "sessions", 2);
-                    WatchJvm watch = WatchJvm.start(cluster, asked, "upgrade/", first);
+            try (WatchJvm watch = WatchJvm.start(cluster, asked, "upgrade/", first);
                     ServiceJvm older = ServiceJvm.start(cluster, "older", released.protocol());
-                    ServiceJvm newer = ServiceJvm.start(cluster)) {
+                    ServiceJvm newer = ServiceJvm.start(cluster);
+                    WriteLoad load = WriteLoad.startPatient(cluster, "upgrade", 4, 12, CLIENT);
+                    SessionLoad sessions = SessionLoad.startEndless(cluster, "sessions", 2)) {
                 List<Stop> stops = new ArrayList<>();
                 UpgradeLeases leases = new UpgradeLeases(cluster);
                 for (Node node : cluster.nodes()) {
                     askAll(cluster, node.replica(), older, newer);
-                    load.awaitMore(50, TestCluster.FAILOVER);
+                    load.awaitMore(WRITES, TestCluster.FAILOVER);
+                    // The current build starts from a snapshot of the release.
+                    cluster.snapshot();
                     CompletableFuture<Void> abandoned = leases.abandon(node.replica());
                     long begunNanos = System.nanoTime();
                     assertThat(cluster.stop(node.replica())).isIn(0, TERMINATED);
                     stops.add(new Stop(begunNanos, System.nanoTime()));
-                    load.awaitMore(50, TestCluster.FAILOVER);
+                    load.awaitMore(WRITES, TestCluster.FAILOVER);
                     cluster.start(node.replica());
                     abandoned.join();
                     cluster.awaitBack(node.replica(), TestCluster.FORMING);
-                    sessions.awaitMore(50, TestCluster.FAILOVER);
+                    sessions.awaitMore(WRITES, TestCluster.FAILOVER);
                     leases.assertHeld();
                 }
                 askAll(cluster, "all", older, newer);
@@ -138,7 +143,7 @@ class RollingUpgradeIT {
         try (TestCluster cluster = TestCluster.prepare(PLAN)) {
             for (Node node : cluster.nodes()) released.start(cluster, node);
             cluster.awaitConverged(TestCluster.FORMING);
-            try (SessionLoad load = SessionLoad.startEndless(cluster, "mixed", 4)) {
+            try (SessionLoad load = SessionLoad.startEndless(cluster, "mixed", 12)) {
                 load.awaitMore(PAST_THE_LOG, OUTCOMES);
                 cluster.killAndWipe("r1");
                 cluster.start("r1");

@@ -105,7 +105,7 @@ public final class MemoryBudget {
     }
 
     /** How many groups divide the budget. */
-    int groups() {
+    public int groups() {
         return groups.getAsInt();
     }
 

@@ -2,9 +2,10 @@ package io.ringfence.internal.config;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.Config;
+import io.ringfence.api.internal.DaemonThreads;
+import io.ringfence.api.internal.FactoryId;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
@@ -21,14 +22,14 @@ import org.slf4j.LoggerFactory;
  * HeapMeasure} wants on a thread that exists only while one is due. No method blocks. Thread-safe.
  */
 public final class NodeHeap implements Extension {
-    private static final ExtensionId<NodeHeap> ID = new Id();
+    private static final FactoryId<NodeHeap> ID = new FactoryId<>(NodeHeap::startOn);
     private static final long THREAD_IDLE_SECONDS = 10;
 
     private final Heap heap = Heap.ofThisJvm();
     private final Consumer<Heap.Collected> listener = this::onCollected;
     private final long originNanos = System.nanoTime();
     private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, NodeHeap::newThread);
+            new ScheduledThreadPoolExecutor(1, w -> DaemonThreads.named("ringfence-heap", w));
     private final HeapLog log = new HeapLog(LoggerFactory.getLogger(NodeHeap.class));
     private final HeapMarks marks;
     private final HeapMeasure measure;
@@ -54,12 +55,6 @@ public final class NodeHeap implements Extension {
 
     public static NodeHeap of(ActorSystem<?> system) {
         return ID.apply(system);
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "ringfence-heap");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** The last measurement. As cheap as reading a field. */
@@ -193,13 +188,10 @@ public final class NodeHeap implements Extension {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - originNanos);
     }
 
-    private static final class Id extends ExtensionId<NodeHeap> {
-        @Override
-        public NodeHeap createExtension(ActorSystem<?> system) {
-            NodeHeap heap = new NodeHeap(system.settings().config());
-            Adapter.toClassic(system).registerOnTermination(heap::stop);
-            heap.start();
-            return heap;
-        }
+    private static NodeHeap startOn(ActorSystem<?> system) {
+        NodeHeap heap = new NodeHeap(system.settings().config());
+        Adapter.toClassic(system).registerOnTermination(heap::stop);
+        heap.start();
+        return heap;
     }
 }

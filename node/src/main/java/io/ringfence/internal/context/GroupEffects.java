@@ -1,15 +1,16 @@
 package io.ringfence.internal.context;
 
-import io.micrometer.core.instrument.Tags;
 import io.ringfence.EffectsStatus;
 import io.ringfence.internal.metrics.EffectsMetrics;
 import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +30,7 @@ import java.util.function.Supplier;
 public final class GroupEffects {
     private record Failure(int count, String error, Optional<String> stopped) {}
 
-    private record Call(String subject, long startNanos, boolean slow) {
+    private record Call(String outbox, String subject, long startNanos, boolean slow) {
         OutboxStatus.Call status() {
             long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             return new OutboxStatus.Call(subject, ageMillis, slow);
@@ -40,30 +41,25 @@ public final class GroupEffects {
     private final Supplier<EffectsLimits> limits;
     private final Set<String> handled = ConcurrentHashMap.newKeySet();
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
-    private final Map<String, Call> calls = new ConcurrentHashMap<>();
+    private final Map<Object, Call> calls = new ConcurrentHashMap<>();
     private final Set<String> accepted = ConcurrentHashMap.newKeySet();
     private final AtomicLong attempts = new AtomicLong();
     private final EffectsMetrics metrics;
     private volatile PendingEffects applied = PendingEffects.NONE;
     private volatile boolean used;
+    private volatile Index appliedIndex = Index.ZERO;
 
     public GroupEffects(
-            MeterFactory meterFactory,
-            Tags tags,
-            LongSupplier wallMillis,
-            Supplier<EffectsLimits> limits) {
+            MeterFactory meters, LongSupplier wallMillis, Supplier<EffectsLimits> limits) {
         this.wallMillis = wallMillis;
         this.limits = limits;
-        this.metrics = new EffectsMetrics(meterFactory, tags, this::status, this::status);
+        this.metrics = new EffectsMetrics(meters, this::status, this::status);
     }
 
     /** Without metrics, and without a limit. */
     public static GroupEffects none() {
         return new GroupEffects(
-                new MeterFactory(),
-                Tags.empty(),
-                System::currentTimeMillis,
-                () -> EffectsLimits.NONE);
+                new MeterFactory(), System::currentTimeMillis, () -> EffectsLimits.NONE);
     }
 
     public EffectsLimits limits() {
@@ -74,9 +70,14 @@ public final class GroupEffects {
         return metrics;
     }
 
-    /** Called by the replica's thread. */
+    /**
+     * Called by the replica's thread. What a restarted replica applies again is ignored, so that a
+     * delivery never sees its outbox go back.
+     */
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose
-    public void applied(PendingEffects now) {
+    public void applied(Index at, PendingEffects now) {
+        if (at.isBefore(appliedIndex)) return;
+        appliedIndex = at;
         if (now == applied) return;
         if (!now.isEmpty()) used = true;
         metrics.registerWaiting(now.outboxes().keySet(), handled);
@@ -176,13 +177,19 @@ public final class GroupEffects {
         return attempts.incrementAndGet();
     }
 
-    /** Records a call of the handler. */
-    public void calling(String outbox, String subject, long startNanos, boolean slow) {
-        calls.put(outbox, new Call(subject, startNanos, slow));
+    /** Records a call of the handler. Each caller makes one call at a time. */
+    public void calling(
+            Object caller, String outbox, String subject, long startNanos, boolean slow) {
+        calls.put(caller, new Call(outbox, subject, startNanos, slow));
     }
 
-    public void returned(String outbox) {
-        calls.remove(outbox);
+    public void returned(Object caller) {
+        calls.remove(caller);
+    }
+
+    /** Makes {@link #await} check its condition again. */
+    public synchronized void wake() {
+        notifyAll();
     }
 
     public EffectsStatus status() {
@@ -209,7 +216,11 @@ public final class GroupEffects {
                 failure.map(Failure::error),
                 queue.oldest().map(e -> e.id().position()),
                 failure.flatMap(Failure::stopped),
-                Optional.ofNullable(calls.get(outbox)).map(Call::status));
+                calls.values().stream()
+                        .filter(call -> call.outbox().equals(outbox))
+                        .map(Call::status)
+                        .max(Comparator.comparingLong(OutboxStatus.Call::ageMillis)),
+                queue.deadLetters().size());
     }
 
     private long since(long millis) {

@@ -5,6 +5,8 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.values.MutationGuard;
+import io.ringfence.internal.metrics.Traces;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
@@ -34,8 +36,15 @@ public final class LeaderDecisions {
     /** The sessions of the local replica after an entry, and that entry's steady time. */
     public record AppliedSessions(Index at, Sessions sessions, long steadyMillis) {}
 
+    /** The state of the local replica after an entry. */
+    public record AppliedState(EntryId at, Object state) {}
+
     private final int version;
     private final int format;
+    private final Traces traces;
+    private final boolean inspected;
+    private final MutationGuard guard;
+    private volatile Optional<AppliedState> state = Optional.empty();
     private final Optional<SpeculativeState> fixedState;
     private final MachineErrors errors;
     private final GroupEffects effects;
@@ -43,7 +52,18 @@ public final class LeaderDecisions {
     private final AtomicReference<Computed> computed = new AtomicReference<>();
     private volatile AppliedSessions applied = new AppliedSessions(Index.ZERO, Sessions.NONE, 0);
 
-    private LeaderDecisions(String group, StateMachine<?, ?, ?> machine, GroupEffects effects) {
+    private LeaderDecisions(
+            String group,
+            StateMachine<?, ?, ?> machine,
+            GroupEffects effects,
+            Traces traces,
+            boolean inspected) {
+        this.traces = traces;
+        this.inspected = inspected;
+        this.guard =
+                machine instanceof EventSourcedMachine<?, ?, ?, ?> m
+                        ? m.guard(true)
+                        : new MutationGuard(true, false);
         this.effects = effects;
         this.hasTimers = machine instanceof EventSourcedMachine<?, ?, ?, ?> m && m.hasTimers();
         this.version = machine.version();
@@ -56,6 +76,9 @@ public final class LeaderDecisions {
     }
 
     private LeaderDecisions() {
+        this.traces = Traces.NONE;
+        this.inspected = false;
+        this.guard = new MutationGuard(true, false);
         this.effects = GroupEffects.none();
         this.hasTimers = false;
         this.version = 0;
@@ -71,7 +94,42 @@ public final class LeaderDecisions {
 
     public static LeaderDecisions of(
             String group, StateMachine<?, ?, ?> machine, GroupEffects effects) {
-        return new LeaderDecisions(group, machine, effects);
+        return of(group, machine, effects, Traces.NONE, false);
+    }
+
+    /**
+     * @param inspected whether the inspector is turned on
+     */
+    public static LeaderDecisions of(
+            String group,
+            StateMachine<?, ?, ?> machine,
+            GroupEffects effects,
+            Traces traces,
+            boolean inspected) {
+        return new LeaderDecisions(group, machine, effects, traces, inspected);
+    }
+
+    public Traces traces() {
+        return traces;
+    }
+
+    /** For an event-sourced state machine. It outlasts the epochs of this node. */
+    public MutationGuard guard() {
+        return guard;
+    }
+
+    /** Whether the inspector is turned on, so that decisions record the types of their commands. */
+    public boolean isInspected() {
+        return inspected;
+    }
+
+    /** The local replica reports its state for the inspector; null while it has none. */
+    public void state(EntryId at, Object now) {
+        if (inspected) state = Optional.ofNullable(now).map(any -> new AppliedState(at, now));
+    }
+
+    public Optional<AppliedState> state() {
+        return state;
     }
 
     /** The highest data format that the replica reports to its leader. */
@@ -122,7 +180,7 @@ public final class LeaderDecisions {
         EntryId last = r.log().lastId();
         // A committed entry may already have been applied.
         if (!last.index().isAfter(r.commitIndex())) return;
-        r.ahead().ifPresent(state -> offer(last, state));
+        r.ahead().ifPresent(ahead -> offer(last, ahead));
     }
 
     /** Offers a state to the local replica's machine, one at a time. */
@@ -165,24 +223,24 @@ public final class LeaderDecisions {
         }
 
         @Override
-        public Decided decide(Entry command, int version, int format) {
+        public Prepared decide(Entry command, int version, int format) {
             // Until a version is active, some replicas may not support rejection entries.
-            if (version == 0) return new Decided(command, this);
+            if (version == 0) return new Prepared(command, this);
             Content.Command c = (Content.Command) command.content();
             try {
                 Object read =
                         codecs.get(Math.min(format, DataFormat.CURRENT))
                                 .decodeCommand(c.payload().toByteArray());
-                return new Decided(command.attachDecoded(read), this);
+                return new Prepared(command.attachDecoded(read), this);
             } catch (Throwable e) {
                 errors.logIfUnexpected("decoding a command", e);
                 Content refused = Content.Decided.refused(ExceptionText.unreadable(e), c.session());
-                return new Decided(Entry.of(command.id(), command.stampMillis(), refused), this);
+                return new Prepared(Entry.of(command.id(), command.stampMillis(), refused), this);
             }
         }
 
         @Override
-        public Growth growth(Payload command, Decided decided, int format) {
+        public Growth growth(Payload command, Prepared decided, int format) {
             return decided.entry().content() instanceof Content.Command
                     ? DeclaredGrowth.of(machine, command, format, errors)
                     : Growth.NONE;

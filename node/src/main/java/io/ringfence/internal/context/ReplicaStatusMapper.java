@@ -69,7 +69,7 @@ public final class ReplicaStatusMapper {
                 0,
                 s.founding().map(founding -> members(s, founding)),
                 Optional.of(process.status()),
-                Optional.of(rules(s, volatileState)),
+                Optional.of(versions(s, volatileState)),
                 shared.published().snapshotFailure(),
                 effects(s),
                 shared.published().clocks(shared.timers().moment()).map(this::clock));
@@ -98,7 +98,8 @@ public final class ReplicaStatusMapper {
                 new EffectsStatus(own.timers(), own.timersLateMillis(), own.outboxes(), tasks));
     }
 
-    private RulesStatus rules(ReplicaState s, VolatileState volatileState) {
+    @SuppressWarnings("deprecation") // a component of ReplicaStatus
+    private RulesStatus versions(ReplicaState s, VolatileState volatileState) {
         return new RulesStatus(
                 shared.decisions().version(),
                 s.log().version(),
@@ -131,6 +132,7 @@ public final class ReplicaStatusMapper {
         return with(s, false, s.ageMillis());
     }
 
+    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private static ReplicaStatus with(ReplicaStatus s, boolean reachable, long ageMillis) {
         return new ReplicaStatus(
                 s.node(),

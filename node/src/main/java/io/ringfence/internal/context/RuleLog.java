@@ -5,7 +5,7 @@ import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.MessageLines;
-import io.ringfence.protocol.replica.Decision;
+import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaLines;
 import java.util.List;
 import org.slf4j.Logger;
@@ -24,7 +24,7 @@ public final class RuleLog {
     }
 
     public static void decided(
-            Logger logger, Object who, List<Message> messages, Decision decision) {
+            Logger logger, Object who, List<Message> messages, ReplicaDecision decision) {
         if (messages.get(0) instanceof Local.Tick || !logger.isDebugEnabled()) return;
         messages.forEach(m -> logger.debug("{} receives {}", who, MessageLines.message(m)));
         decision.events().forEach(e -> logger.debug("  write {}", ReplicaLines.event(e)));

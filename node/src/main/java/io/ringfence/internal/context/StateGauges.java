@@ -1,7 +1,5 @@
 package io.ringfence.internal.context;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Tags;
 import io.ringfence.ReplicaRole;
 import io.ringfence.internal.metrics.Labels;
 import io.ringfence.internal.metrics.MeterFactory;
@@ -19,18 +17,16 @@ import java.util.function.ToIntFunction;
 
 /** Gauges over {@link PublishedState}, computed on each read. */
 public final class StateGauges {
-    private final MeterFactory meterFactory;
-    private final Tags tags;
+    private final MeterFactory meters;
     private final PublishedState published;
 
-    private StateGauges(MeterFactory meterFactory, Tags tags, PublishedState published) {
-        this.meterFactory = meterFactory;
-        this.tags = tags;
+    private StateGauges(MeterFactory meters, PublishedState published) {
+        this.meters = meters;
         this.published = published;
     }
 
-    public static void register(MeterFactory meterFactory, Tags tags, PublishedState published) {
-        StateGauges gauges = new StateGauges(meterFactory, tags, published);
+    public static void register(MeterFactory meters, PublishedState published) {
+        StateGauges gauges = new StateGauges(meters, published);
         gauges.registerLog();
         gauges.registerMembers();
         gauges.registerSnapshots();
@@ -95,12 +91,11 @@ public final class StateGauges {
                 "ringfence.snapshot.size",
                 "The size of its newest snapshot.",
                 v -> v.state().snapshot().map(Snapshot::bytes).orElse(0L));
-        meterFactory.gauge(
-                Gauge.builder("ringfence.snapshot.age", () -> value(this::ageSeconds))
-                        .baseUnit("seconds")
-                        .tags(tags)
-                        .description(
-                                "Time since the entry of its newest snapshot, or 0 without one."));
+        meters.gauge(
+                "ringfence.snapshot.age",
+                "seconds",
+                "Time since the entry of its newest snapshot, or 0 without one.",
+                () -> value(this::ageSeconds));
         bytesGauge(
                 "ringfence.resync.stored",
                 "Bytes received of the snapshot in transfer, or 0.",
@@ -114,25 +109,22 @@ public final class StateGauges {
     private double ageSeconds(PublishedState.View view) {
         return view.state()
                 .snapshot()
-                .map(s -> meterFactory.clock().wallTime() - s.position().stampMillis())
+                .map(s -> meters.clock().wallTime() - s.position().stampMillis())
                 .map(millis -> Math.max(0, millis) / 1_000.0)
                 .orElse(0.0);
     }
 
     private void registerTasks() {
-        meterFactory.gauge(
-                Gauge.builder(
-                                "ringfence.task.overdue",
-                                () -> published.overdueTasks().ageMillis() / 1e3)
-                        .baseUnit("seconds")
-                        .tags(tags)
-                        .description("How long a leader task has outlived its epoch, or 0."));
+        meters.gauge(
+                "ringfence.task.overdue",
+                "seconds",
+                "How long a leader task has outlived its epoch, or 0.",
+                () -> published.overdueTasks().ageMillis() / 1e3);
     }
 
     private void registerServing() {
-        meterFactory.gauge(
+        meters.gauge(
                 "ringfence.epoch",
-                tags,
                 "The epoch that serves, as far as this node knows, or 0.",
                 this::epoch);
         for (String state : List.of("serving", "not-serving", "poisoned")) {
@@ -173,25 +165,21 @@ public final class StateGauges {
     }
 
     private void oneOf(String name, String label, String value, Supplier<String> current) {
-        meterFactory.gauge(
-                name,
-                tags.and(label, value),
-                "1 for the " + label + " that it is in, 0 for the others.",
-                () -> current.get().equals(value) ? 1 : 0);
+        meters.with(label, value)
+                .gauge(
+                        name,
+                        "1 for the " + label + " that it is in, 0 for the others.",
+                        () -> current.get().equals(value) ? 1 : 0);
     }
 
     private void gauge(
             String name, String description, ToDoubleFunction<PublishedState.View> value) {
-        meterFactory.gauge(name, tags, description, () -> value(value));
+        meters.gauge(name, description, () -> value(value));
     }
 
     private void bytesGauge(
             String name, String description, ToDoubleFunction<PublishedState.View> value) {
-        meterFactory.gauge(
-                Gauge.builder(name, () -> value(value))
-                        .baseUnit("bytes")
-                        .tags(tags)
-                        .description(description));
+        meters.gauge(name, "bytes", description, () -> value(value));
     }
 
     /** 0 until the replica has replayed its journal. */

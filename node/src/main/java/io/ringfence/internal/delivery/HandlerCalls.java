@@ -61,11 +61,11 @@ final class HandlerCalls {
         if (thread == null) start();
         long startNanos = System.nanoTime();
         Future<T> result = thread.submit(handler);
-        effects.calling(outbox, subject, startNanos, false);
+        effects.calling(this, outbox, subject, startNanos, false);
         try {
             return await(result, subject, startNanos, waiting);
         } finally {
-            effects.returned(outbox);
+            effects.returned(this);
             if (!result.isDone()) abandon();
         }
     }
@@ -82,7 +82,7 @@ final class HandlerCalls {
             Duration age = Duration.ofNanos(System.nanoTime() - startNanos);
             if (!slow && age.compareTo(settings.slowCall()) >= 0) {
                 slow = true;
-                effects.calling(outbox, subject, startNanos, true);
+                effects.calling(this, outbox, subject, startNanos, true);
                 LOG.warn(
                         "the handler of the outbox {} of group {} has not returned for {} ms: {}",
                         outbox,

@@ -22,10 +22,8 @@ import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -42,14 +40,15 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxDelivery.class);
     private static final int BATCH_EVENTS_MAX = 4_096;
     private static final long BATCH_BYTES_MAX = 4 << 20;
-    private static final Duration ACKNOWLEDGE_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration ACKNOWLEDGE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Handler calls that return no command share one acknowledgement, for at most this long. */
     private static final long UNACKNOWLEDGED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final GroupContext shared;
     private final GroupEffects effects;
-    private final EventSourcedMachine<?, C, E, ?> machine;
+    private final HandlerCodec<E, C> codec;
+    private final DeliverySettings settings;
     private final Outbox<E, C> outbox;
     private final Requester<C, ?> requester;
     private final HandlerCalls calls;
@@ -72,7 +71,8 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
             DeliverySettings settings) {
         this.shared = shared;
         this.effects = shared.decisions().effects();
-        this.machine = machine;
+        this.codec = new HandlerCodec<>(shared, machine);
+        this.settings = settings;
         this.outbox = outbox;
         this.requester = requester;
         this.calls = new HandlerCalls(shared.group(), outbox.name(), effects, settings);
@@ -158,9 +158,20 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
 
     private void deliverNext() throws InterruptedException, HandlerCalls.Unwanted {
         PendingEffects pending = effects.awaitEvents(outbox.name(), acknowledged);
+        if (outbox instanceof Outbox.Each<E, C> each
+                && each.handler().policy().isPresent()
+                && isTracking()) {
+            calls.close();
+            new ConcurrentDelivery<>(codec, each, requester, settings).run(leadership);
+            return;
+        }
         List<OutboxEvent> batch = batch(pending.outbox(outbox.name()).after(acknowledged));
         if (outbox instanceof Outbox.Each<E, C> each) deliver(each, batch);
-        else deliver(batch, batchCall(pending, batch));
+        else deliver(batch, traced(batch, batchCall(pending, batch)));
+    }
+
+    private Callable<?> traced(List<OutboxEvent> batch, Callable<?> call) {
+        return () -> shared.decisions().traces().deliver(outbox.name(), batch, call);
     }
 
     private List<OutboxEvent> batch(OutboxQueue queue) {
@@ -233,11 +244,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
             throws ExecutionException, InterruptedException, HandlerCalls.Unwanted {
         return calls.call(
                 "event " + next.id(),
-                () ->
-                        Objects.requireNonNull(
-                                        target.handler().handle(published(next)),
-                                        "the handler returned null")
-                                .map(this::encode),
+                () -> codec.handle(target, next),
                 () -> {
                     // The event of a slow call becomes the oldest one, which skip removes.
                     acknowledge(handled, Optional.empty());
@@ -249,21 +256,13 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
         return effects.contains(outbox.name(), event);
     }
 
+    /**
+     * For a read model a retried dead letter is a new event, because its position only advances.
+     */
     private List<Published<E>> published(List<OutboxEvent> batch) {
-        return batch.stream().map(this::published).toList();
-    }
-
-    private Published<E> published(OutboxEvent e) {
-        E event = machine.events().decode(e.event().toByteArray());
-        Instant time = Instant.ofEpochMilli(e.stampMillis());
-        return new Published<>(e.id().entry(), e.id().position(), time, event, e.originText());
-    }
-
-    private Payload encode(C command) {
-        Payload bytes = Payload.wrap(machine.codec().encodeCommand(command));
-        int bytesMax = shared.settings().leader().commandBytesMax();
-        if (bytes.size() <= bytesMax) return bytes;
-        throw new IllegalArgumentException(new Rejection.TooLarge(bytes.size(), bytesMax).reason());
+        return batch.stream()
+                .map(each -> codec.published(positioned.isPresent() ? each : each.first()))
+                .toList();
     }
 
     /** Repeats the acknowledgement until it is committed. The handler is not called again. */

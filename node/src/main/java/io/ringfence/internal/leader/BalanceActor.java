@@ -12,6 +12,7 @@ import akka.cluster.ClusterEvent.ReachableMember;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.api.internal.client.Actors;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
@@ -75,11 +76,8 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
     /** A node that was unreachable gets no leader for the duration {@code steady}. */
     static Behavior<Command> create(Duration steady) {
         return Behaviors.supervise(
-                        Behaviors.<Command>setup(
-                                context ->
-                                        Behaviors.withTimers(
-                                                timers ->
-                                                        new BalanceActor(context, timers, steady))))
+                        Actors.<Command>withTimers(
+                                (context, timers) -> new BalanceActor(context, timers, steady)))
                 .onFailure(SupervisorStrategy.resume());
     }
 

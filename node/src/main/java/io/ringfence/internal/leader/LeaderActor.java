@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ClusterEvent;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.internal.context.GroupContext;
@@ -116,6 +117,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private final FailoverTimeline timeline;
     private final Drain drain = new Drain();
     private final LeaderTicks ticks;
+    private final Pacing pacing;
     private final ClockMonitor clocks;
 
     /** {@code resigned} is the leader that stepped down in favour of this one, if any. */
@@ -125,13 +127,10 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
             FailoverTimeline timeline,
             Optional<LeaderId> resigned) {
         Behavior<LeaderMessage> behavior =
-                Behaviors.setup(
-                        self ->
-                                Behaviors.withTimers(
-                                        timers ->
-                                                new LeaderActor(
-                                                        self, timers, shared, siblings, timeline,
-                                                        resigned)));
+                Actors.withTimers(
+                        (self, timers) ->
+                                new LeaderActor(
+                                        self, timers, shared, siblings, timeline, resigned));
         return Behaviors.setup(leader -> LeaderSupervisor.of(behavior, siblings.group()));
     }
 
@@ -170,6 +169,10 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 context.messageAdapter(ClusterEvent.CurrentClusterState.class, Membership::new);
         this.timeline = timeline;
         this.ticks = new LeaderTicks(timers, shared);
+        ActorRef<LeaderMessage> self = context.getSelf();
+        this.pacing =
+                new Pacing(
+                        Turns.of(context.getSystem()), () -> self.tell(new LeaderMessage.Turn()));
         this.clocks = new ClockMonitor(shared.group());
         context.getSelf().tell(new Wake());
         context.watch(localReplica);
@@ -181,6 +184,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return newReceiveBuilder()
                 .onMessage(Answered.class, m -> decide(m.answer()))
                 .onMessage(Results.class, this::onResults)
+                .onMessage(LeaderMessage.Turn.class, m -> decide(pacing.onTurn()))
                 .onMessage(Submit.class, this::take)
                 .onMessage(OpenSession.class, this::take)
                 .onMessage(TakeSnapshot.class, this::take)
@@ -231,6 +235,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         decision.actions().forEach(this::perform);
         if (steppingDown && !drain.started()) drain();
         ticks.afterStep(state, drain.started());
+        pacing.afterStep(state);
         return flushOrStop();
     }
 
@@ -345,7 +350,8 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 messages.add(requests.register(request, caller.get(), shared));
             }
         }
-        return messages.isEmpty() ? flushOrStop() : decide(messages);
+        if (messages.isEmpty()) return flushOrStop();
+        return decide(pacing.paced(messages, state));
     }
 
     /** Rejects the request, and returns false, if the sessions have no room for its reply. */
@@ -478,7 +484,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                         successor.chosen().map(next -> ", and " + next + " takes over").orElse(""));
         drain.start(groupNodes);
         announce(state.serving());
-        decide(new Local.EndLease());
+        decide(List.of(new Local.EndLease(), new Local.Release()));
         timers.startSingleTimer(new DrainTimeout(), shared.settings().drain());
     }
 
@@ -507,6 +513,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     private Behavior<LeaderMessage> cleanUp(String reason) {
+        pacing.leave();
         requests.abandonAll(reason);
         responses.send();
         shared.clearLeader();

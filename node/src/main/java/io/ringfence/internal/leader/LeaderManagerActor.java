@@ -18,6 +18,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
+import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.DeathWatch;
 import io.ringfence.internal.config.ElectionTimes;
 import io.ringfence.internal.config.Rosters;
@@ -85,13 +86,10 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
             ActorRef<ReplicaMessage> replica,
             ActorRef<GroupActorMessage> group) {
         return Behaviors.supervise(
-                        Behaviors.<LeadershipTransferMessage>setup(
-                                context ->
-                                        Behaviors.withTimers(
-                                                timers ->
-                                                        new LeaderManagerActor(
-                                                                context, timers, shared, replica,
-                                                                group))))
+                        Actors.<LeadershipTransferMessage>withTimers(
+                                (context, timers) ->
+                                        new LeaderManagerActor(
+                                                context, timers, shared, replica, group)))
                 .onFailure(SupervisorStrategy.restart());
     }
 
@@ -143,7 +141,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
 
     private Behavior<LeadershipTransferMessage> decide(ManagerMessage message) {
         ManagerView view = view();
-        ManagerRules.Decision decision = rules.on(state, view, message);
+        ManagerRules.ManagerDecision decision = rules.on(state, view, message);
         state = decision.state();
         decision.actions().forEach(action -> perform(action, view));
         return this;

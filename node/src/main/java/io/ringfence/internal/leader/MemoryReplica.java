@@ -8,7 +8,7 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Action;
-import io.ringfence.protocol.replica.Decision;
+import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
@@ -38,7 +38,7 @@ final class MemoryReplica {
 
     /** Handles a local message, without serialization. */
     List<Response> on(Message message) {
-        Decision decision = rules.on(state, volatileState, message);
+        ReplicaDecision decision = rules.on(state, volatileState, message);
         state = ReplicaRules.fold(state, decision.events());
         List<Response> answers = new ArrayList<>();
         for (Action action : decision.actions()) {

@@ -21,7 +21,7 @@ final class Proposals {
                     shared.published()
                             .laterCommands()
                             .marked(m.command(), shared.members()::replicas);
-            return new Local.Propose(number, command, m.session());
+            return new Local.Propose(number, command, m.session(), m.metadata());
         }
         if (request instanceof LeaderMessage.Acknowledge m) {
             MachineMessage.Acknowledge decoded = EffectsCodec.acknowledge(number, m.request());

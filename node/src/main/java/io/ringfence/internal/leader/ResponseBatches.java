@@ -37,6 +37,7 @@ final class ResponseBatches {
     }
 
     void add(Requests.Caller caller, Outcome<Payload> outcome) {
+        caller.span().accept(outcome);
         waiting.computeIfAbsent(caller.replyTo(), router -> new ArrayList<>())
                 .add(new RouterMessage.Settled(caller.id(), outcome));
     }

@@ -33,8 +33,17 @@ import java.util.TreeSet;
 /**
  * The addresses of a group's actors on all nodes, from the cluster's membership: a member's role
  * names its replica, and the actors have the same paths everywhere. Immutable.
+ *
+ * @param successors the replicas whose nodes can take over: reachable, not leaving, and of a recent
+ *     release
+ * @param leaving the replicas whose nodes are reachable, and are leaving the cluster
  */
-public final class GroupNodes {
+public record GroupNodes(
+        Map<ReplicaId, Node> nodes,
+        Set<ReplicaId> reachable,
+        Set<ReplicaId> alive,
+        Set<ReplicaId> successors,
+        Set<ReplicaId> leaving) {
     public static final String REPLICA = "replica";
     public static final String ROUTER = "router";
     public static final String STATUS = "status";
@@ -43,12 +52,6 @@ public final class GroupNodes {
     private static final Set<MemberStatus> LEAVING =
             Set.of(MemberStatus.leaving(), MemberStatus.exiting());
 
-    private final Map<ReplicaId, Node> nodes;
-    private final Set<ReplicaId> reachable;
-    private final Set<ReplicaId> alive;
-    private final Set<ReplicaId> successors;
-    private final Set<ReplicaId> leaving;
-
     /** The actors of the group on one node. */
     public record Node(
             String address,
@@ -56,19 +59,6 @@ public final class GroupNodes {
             ActorRef<RouterMessage> router,
             ActorRef<StatusMessage> status,
             ActorRef<LeadershipTransferMessage> leadership) {}
-
-    private GroupNodes(
-            Map<ReplicaId, Node> nodes,
-            Set<ReplicaId> reachable,
-            Set<ReplicaId> alive,
-            Set<ReplicaId> successors,
-            Set<ReplicaId> leaving) {
-        this.nodes = nodes;
-        this.reachable = reachable;
-        this.alive = alive;
-        this.successors = successors;
-        this.leaving = leaving;
-    }
 
     /** Sends the message to the actor whenever the membership or the reachability changes. */
     public static <C> void subscribeToChanges(ActorContext<C> context, C message) {
@@ -198,20 +188,6 @@ public final class GroupNodes {
     /** The replicas whose nodes are members, unless their processes are known to have exited. */
     public SortedSet<ReplicaId> replicas() {
         return new TreeSet<>(alive);
-    }
-
-    /** The replicas whose nodes are reachable, and are leaving the cluster. */
-    public Set<ReplicaId> leaving() {
-        return leaving;
-    }
-
-    /** The replicas whose nodes can take over: reachable, not leaving, and of a recent release. */
-    public Set<ReplicaId> successors() {
-        return successors;
-    }
-
-    public Set<ReplicaId> reachable() {
-        return reachable;
     }
 
     /** All nodes except that of the given replica. */

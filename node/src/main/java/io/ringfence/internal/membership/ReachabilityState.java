@@ -87,10 +87,6 @@ public final class ReachabilityState {
         return servings.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
-    public boolean isFounding() {
-        return !foundingGroups().isEmpty();
-    }
-
     /** The names of the groups on this node that still need a bootstrap. */
     public List<String> foundingGroups() {
         return foundings.keySet().stream()

@@ -8,6 +8,7 @@ import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
@@ -20,8 +21,20 @@ public interface LeaderMessage {
 
     /** Append this command, with or without a session, and report its outcome. */
     record Submit(
-            long id, Payload command, Optional<InSession> session, ActorRef<RouterMessage> replyTo)
-            implements LeaderMessage, Wire {}
+            long id,
+            Payload command,
+            Optional<InSession> session,
+            ActorRef<RouterMessage> replyTo,
+            Metadata metadata)
+            implements LeaderMessage, Wire {
+        public Submit(
+                long id,
+                Payload command,
+                Optional<InSession> session,
+                ActorRef<RouterMessage> replyTo) {
+            this(id, command, session, replyTo, Metadata.NONE);
+        }
+    }
 
     record OpenSession(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 
@@ -105,6 +118,9 @@ public interface LeaderMessage {
 
     /** The delay for sending small updates, such as the commit index, has expired. */
     record FlushPending() implements LeaderMessage {}
+
+    /** The leader may append the requests that it holds. */
+    record Turn() implements LeaderMessage {}
 
     record MembershipChanged() implements LeaderMessage {}
 

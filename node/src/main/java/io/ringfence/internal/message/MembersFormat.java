@@ -1,6 +1,5 @@
 package io.ringfence.internal.message;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.internal.proto.WireProto;
@@ -54,16 +53,16 @@ public final class MembersFormat {
 
     /** Throws {@link IllegalArgumentException} if the payload is not a valid change. */
     public static ChangeMembers change(long request, Payload payload) {
-        try {
-            WireProto.MemberChange record = WireProto.MemberChange.parseFrom(payload.toByteArray());
-            Optional<EntryId> ifAt =
-                    record.hasIfAt()
-                            ? Optional.of(ProtoValues.entryId(record.getIfAt()))
-                            : Optional.empty();
-            return new ChangeMembers(request, change(record), ifAt);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("invalid membership change: " + e.getMessage(), e);
-        }
+        WireProto.MemberChange record =
+                ProtoValues.parse(
+                        WireProto.MemberChange.parser(),
+                        payload.toByteArray(),
+                        "invalid membership change");
+        Optional<EntryId> ifAt =
+                record.hasIfAt()
+                        ? Optional.of(ProtoValues.entryId(record.getIfAt()))
+                        : Optional.empty();
+        return new ChangeMembers(request, change(record), ifAt);
     }
 
     private static MemberChange change(WireProto.MemberChange record) {

@@ -15,6 +15,7 @@ import io.ringfence.api.internal.wire.OutcomeFormat;
 import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.api.internal.wire.RefText;
 import io.ringfence.api.internal.wire.SessionFormat;
+import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.message.LeaderMessage.Answered;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.persistence.CorruptRecord;
@@ -25,6 +26,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
@@ -104,9 +106,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
             return MessageCodec.encode(m.snapshotChunkMessage());
         }
         if (message instanceof LeaderMessage.Submit m) {
-            return m.session()
-                    .map(session -> record(m, session))
-                    .orElseGet(() -> request(m.id(), m.command(), m.replyTo()).toByteArray());
+            return m.session().map(session -> record(m, session)).orElseGet(() -> record(m));
         }
         if (message instanceof LeaderMessage.ChangeMembers m) {
             return request(m.id(), m.change(), m.replyTo()).toByteArray();
@@ -162,7 +162,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         }
         if (message instanceof StatusMessage.Report m) {
             return WireProto.Report.newBuilder()
-                    .setReplyTo(text(m.replyTo()))
+                    .setReplyTo(refs.text(m.replyTo()))
                     .build()
                     .toByteArray();
         }
@@ -239,7 +239,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
 
     private WireProto.Deliver record(ReplicaMessage.Deliver m) {
         return WireProto.Deliver.newBuilder()
-                .setLeader(text(m.leader()))
+                .setLeader(refs.text(m.leader()))
                 .setMessage(UnsafeByteOperations.unsafeWrap(MessageCodec.encode(m.message())))
                 .build();
     }
@@ -250,14 +250,14 @@ public final class WireSerializer extends SerializerWithStringManifest {
         if (message instanceof Response || message instanceof SnapshotChunkMessage) {
             throw new IllegalArgumentException("this is not a message from a leader to a replica");
         }
-        return new ReplicaMessage.Deliver(ref(record.getLeader()), message);
+        return new ReplicaMessage.Deliver(refs.ref(record.getLeader()), message);
     }
 
     private WireProto.Request request(long id, Payload payload, ActorRef<RouterMessage> replyTo) {
         return WireProto.Request.newBuilder()
                 .setId(id)
                 .setPayload(ProtoValues.bytes(payload))
-                .setReplyTo(text(replyTo))
+                .setReplyTo(refs.text(replyTo))
                 .build();
     }
 
@@ -267,7 +267,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 r.getId(),
                 ProtoValues.payload(r.getPayload()),
                 Optional.empty(),
-                ref(r.getReplyTo()));
+                refs.ref(r.getReplyTo()),
+                Metadata.ofPairs(r.getMetadataList()));
     }
 
     private LeaderMessage.ChangeMembers changeMembers(WireProto.Request r) {
@@ -275,7 +276,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         Payload change = ProtoValues.payload(r.getPayload());
         // Rejected here, because an undecodable request would crash the leader.
         if (change.size() > 0) MembersFormat.change(r.getId(), change);
-        return new LeaderMessage.ChangeMembers(r.getId(), change, ref(r.getReplyTo()));
+        return new LeaderMessage.ChangeMembers(r.getId(), change, refs.ref(r.getReplyTo()));
     }
 
     private LeaderMessage.Acknowledge acknowledge(WireProto.Request r) {
@@ -283,7 +284,13 @@ public final class WireSerializer extends SerializerWithStringManifest {
         Payload request = ProtoValues.payload(r.getPayload());
         // Rejected here, because an undecodable request would crash the leader.
         EffectsCodec.acknowledge(r.getId(), request);
-        return new LeaderMessage.Acknowledge(r.getId(), request, ref(r.getReplyTo()));
+        return new LeaderMessage.Acknowledge(r.getId(), request, refs.ref(r.getReplyTo()));
+    }
+
+    private byte[] record(LeaderMessage.Submit m) {
+        WireProto.Request plain = request(m.id(), m.command(), m.replyTo());
+        if (m.metadata().isEmpty()) return plain.toByteArray();
+        return plain.toBuilder().addAllMetadata(m.metadata().pairs()).build().toByteArray();
     }
 
     private byte[] record(LeaderMessage.Submit m, InSession session) {
@@ -291,7 +298,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 .setId(m.id())
                 .setPayload(ProtoValues.bytes(m.command()))
                 .setSession(SessionFormat.encode(session))
-                .setReplyTo(text(m.replyTo()))
+                .addAllMetadata(m.metadata().pairs())
+                .setReplyTo(refs.text(m.replyTo()))
                 .build()
                 .toByteArray();
     }
@@ -302,20 +310,21 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 r.getId(),
                 ProtoValues.payload(r.getPayload()),
                 Optional.of(SessionFormat.inSession(r.getSession())),
-                ref(r.getReplyTo()));
+                refs.ref(r.getReplyTo()),
+                Metadata.ofPairs(r.getMetadataList()));
     }
 
     private byte[] order(long id, ActorRef<RouterMessage> replyTo) {
         return WireProto.Order.newBuilder()
                 .setId(id)
-                .setReplyTo(text(replyTo))
+                .setReplyTo(refs.text(replyTo))
                 .build()
                 .toByteArray();
     }
 
     private <T> T order(WireProto.Order r, BiFunction<Long, ActorRef<RouterMessage>, T> kind) {
         ProtoValues.present(r.hasId() && r.hasReplyTo());
-        return kind.apply(r.getId(), ref(r.getReplyTo()));
+        return kind.apply(r.getId(), refs.ref(r.getReplyTo()));
     }
 
     private LeaderMessage.Query query(WireProto.Request r) {
@@ -325,7 +334,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 ProtoValues.payload(r.getPayload()),
                 r.getByLease(),
                 r.getCloses(),
-                ref(r.getReplyTo()));
+                refs.ref(r.getReplyTo()));
     }
 
     private static LeaderMessage.NothingFollows nothingFollows(WireProto.NothingFollows r) {
@@ -354,8 +363,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
     private WireProto.ServingChanged record(RouterMessage.ServingChanged m) {
         return WireProto.ServingChanged.newBuilder()
                 .setEpoch(m.epoch().value())
-                .setServing(WireValues.record(m.serving()))
-                .setLeader(text(m.leader()))
+                .setServing(WatchFormat.record(m.serving()))
+                .setLeader(refs.text(m.leader()))
                 .setTakesBundles(m.acceptsBatches())
                 .setBundlesInOrder(m.acceptsBatches())
                 .setLastCall(m.draining())
@@ -367,8 +376,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
         ProtoValues.present(r.hasEpoch() && r.hasServing() && r.hasLeader());
         return new RouterMessage.ServingChanged(
                 Term.of(r.getEpoch()),
-                WireValues.serving(r.getServing()),
-                ref(r.getLeader()),
+                WatchFormat.state(r.getServing()),
+                refs.ref(r.getLeader()),
                 r.getTakesBundles() && r.getBundlesInOrder(),
                 r.getLastCall(),
                 r.getChangesMembers());
@@ -378,14 +387,14 @@ public final class WireSerializer extends SerializerWithStringManifest {
         return WireProto.Transfer.newBuilder()
                 .setTo(m.to().name())
                 .setWithinMillis(m.withinMillis())
-                .setReplyTo(text(m.replyTo()))
+                .setReplyTo(refs.text(m.replyTo()))
                 .build();
     }
 
     private LeadershipTransferMessage.Transfer transfer(WireProto.Transfer r) {
         ProtoValues.present(r.hasTo() && r.hasWithinMillis() && r.hasReplyTo());
         return new LeadershipTransferMessage.Transfer(
-                ReplicaId.of(r.getTo()), r.getWithinMillis(), ref(r.getReplyTo()));
+                ReplicaId.of(r.getTo()), r.getWithinMillis(), refs.ref(r.getReplyTo()));
     }
 
     private static LeadershipTransferMessage.Transferred transferred(WireProto.Transferred r) {
@@ -395,14 +404,6 @@ public final class WireSerializer extends SerializerWithStringManifest {
 
     private StatusMessage.Report report(WireProto.Report r) {
         ProtoValues.present(r.hasReplyTo());
-        return new StatusMessage.Report(ref(r.getReplyTo()));
-    }
-
-    private String text(ActorRef<?> ref) {
-        return refs.text(ref);
-    }
-
-    private <T> ActorRef<T> ref(String text) {
-        return refs.ref(text);
+        return new StatusMessage.Report(refs.ref(r.getReplyTo()));
     }
 }

@@ -11,7 +11,9 @@ import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.RulesStatus;
 import io.ringfence.SnapshotFailure;
+import io.ringfence.VersionStatus;
 import io.ringfence.api.internal.wire.ProtoValues;
+import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.persistence.codec.MembersCodec;
@@ -19,8 +21,6 @@ import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Resync;
-import io.ringfence.protocol.ServingState;
-import io.ringfence.protocol.Term;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -29,29 +29,6 @@ import java.util.Optional;
 /** Converts the values in messages between nodes to Protocol Buffers and back. */
 final class WireValues {
     private WireValues() {}
-
-    static WireProto.Serving record(ServingState serving) {
-        WireProto.Serving.Builder record = WireProto.Serving.newBuilder();
-        if (serving instanceof ServingState.NotServing s) {
-            record.setNotServing(s.reason());
-        } else if (serving instanceof ServingState.Serving s) {
-            record.setEpoch(s.epoch().value());
-        } else if (serving instanceof ServingState.Poisoned s) {
-            record.setPoisoned(s.cause());
-        } else {
-            throw new AssertionError("no record for " + serving);
-        }
-        return record.build();
-    }
-
-    static ServingState serving(WireProto.Serving record) {
-        return switch (record.getServingCase()) {
-            case NOT_SERVING -> new ServingState.NotServing(record.getNotServing());
-            case EPOCH -> new ServingState.Serving(Term.of(record.getEpoch()));
-            case POISONED -> new ServingState.Poisoned(record.getPoisoned());
-            default -> throw new IllegalArgumentException("unknown kind of serving state");
-        };
-    }
 
     static WireProto.Reported record(ReplicaStatus s) {
         WireProto.Reported.Builder record =
@@ -67,7 +44,7 @@ final class WireValues {
                         .setSnapshot(ProtoValues.record(s.snapshot()))
                         .setRetainedFrom(s.retainedFrom())
                         .setDigest(s.digest())
-                        .setServing(record(s.serving()))
+                        .setServing(WatchFormat.record(s.serving()))
                         .setDiscarded(s.discarded())
                         .setFenced(s.fenced())
                         .setReachable(s.reachable())
@@ -87,7 +64,7 @@ final class WireValues {
                                                         MembersCodec.encode(named.members())))
                                         .setMembersAt(ProtoValues.record(named.at())));
         s.process().ifPresent(process -> record.setProcess(record(process)));
-        s.rules().ifPresent(rules -> record.setRules(record(rules)));
+        s.versions().ifPresent(versions -> record.setVersions(record(versions)));
         s.snapshotFailure().ifPresent(failure -> record.setSnapshotFailure(record(failure)));
         s.effects().ifPresent(effects -> record.setEffects(record(effects)));
         s.clock().ifPresent(clock -> record.setClock(record(clock)));
@@ -111,7 +88,7 @@ final class WireValues {
                 r.getDigest(),
                 r.hasResync() ? Optional.of(resync(r.getResync())) : Optional.empty(),
                 optional(r.hasQuarantine(), r.getQuarantine()),
-                serving(r.getServing()),
+                WatchFormat.state(r.getServing()),
                 optional(r.hasLeader(), r.getLeader()),
                 optional(r.hasPhase(), r.getPhase()),
                 r.getDiscarded(),
@@ -121,7 +98,7 @@ final class WireValues {
                 r.getAgeMillis(),
                 r.hasMembers() ? Optional.of(members(r)) : Optional.empty(),
                 r.hasProcess() ? Optional.of(process(r.getProcess())) : Optional.empty(),
-                r.hasRules() ? Optional.of(rules(r.getRules())) : Optional.empty(),
+                r.hasVersions() ? Optional.of(versions(r.getVersions())) : Optional.empty(),
                 r.hasSnapshotFailure()
                         ? Optional.of(snapshotFailure(r.getSnapshotFailure()))
                         : Optional.empty(),
@@ -159,7 +136,8 @@ final class WireValues {
                             .setBytes(each.bytes())
                             .setAgeMillis(each.ageMillis())
                             .setHandled(each.handled())
-                            .setFailures(each.failures());
+                            .setFailures(each.failures())
+                            .setDeadLetters(each.deadLetters());
             each.oldest().ifPresent(id -> outbox.setOldest(ProtoValues.record(id)));
             each.lastError().ifPresent(outbox::setLastError);
             each.oldestPosition().ifPresent(outbox::setOldestPosition);
@@ -204,7 +182,8 @@ final class WireValues {
                 optional(r.hasLastError(), r.getLastError()),
                 r.hasOldestPosition() ? Optional.of(r.getOldestPosition()) : Optional.empty(),
                 optional(r.hasStopped(), r.getStopped()),
-                r.hasCall() ? Optional.of(call(r.getCall())) : Optional.empty());
+                r.hasCall() ? Optional.of(call(r.getCall())) : Optional.empty(),
+                r.getDeadLetters());
     }
 
     private static WireProto.SnapshotFailure record(SnapshotFailure failure) {
@@ -218,9 +197,9 @@ final class WireValues {
         return new SnapshotFailure(ProtoValues.entryId(r.getAt()), r.getReason());
     }
 
-    private static WireProto.Rules record(RulesStatus s) {
-        WireProto.Rules.Builder record =
-                WireProto.Rules.newBuilder()
+    private static WireProto.Versions record(VersionStatus s) {
+        WireProto.Versions.Builder record =
+                WireProto.Versions.newBuilder()
                         .setKnown(s.known())
                         .setVersion(s.version())
                         .setOldest(s.oldest())
@@ -230,7 +209,8 @@ final class WireValues {
         return record.build();
     }
 
-    private static RulesStatus rules(WireProto.Rules r) {
+    @SuppressWarnings("deprecation") // a component of ReplicaStatus
+    private static RulesStatus versions(WireProto.Versions r) {
         return new RulesStatus(
                 r.getKnown(),
                 r.getVersion(),

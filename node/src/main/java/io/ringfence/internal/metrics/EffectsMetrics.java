@@ -2,12 +2,10 @@ package io.ringfence.internal.metrics;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.ringfence.EffectsStatus;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.session.EffectsLimits;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,43 +19,33 @@ import java.util.function.Supplier;
  * event. Beyond {@link EffectsLimits#OUTBOXES_MAX} names, those of unused outboxes are removed.
  */
 public final class EffectsMetrics {
-    private final MeterFactory meterFactory;
-    private final Tags tags;
+    private final MeterFactory meters;
     private final Function<String, OutboxStatus> outboxes;
     private final Timer lateness;
     private final Counter postponed;
-    private final Map<String, OutboxMeters> meters = new ConcurrentHashMap<>();
+    private final Map<String, OutboxMeters> byOutbox = new ConcurrentHashMap<>();
 
     private record OutboxMeters(List<Gauge> gauges, Counter failures) {}
 
     public EffectsMetrics(
-            MeterFactory meterFactory,
-            Tags tags,
+            MeterFactory meters,
             Supplier<EffectsStatus> status,
             Function<String, OutboxStatus> outboxes) {
-        this.meterFactory = meterFactory;
-        this.tags = tags;
+        this.meters = meters;
         this.outboxes = outboxes;
         this.lateness =
-                meterFactory.latency(
+                meters.latency(
                         "ringfence.timer.lateness",
-                        tags,
                         "Time from when a timer was due until the leader fired it.");
         this.postponed =
-                meterFactory.counter(
-                        "ringfence.timer.failures", tags, "Timers that the leader postponed.");
-        meterFactory.gauge(
-                "ringfence.timers",
-                tags,
-                "Timers that have not fired.",
-                () -> status.get().timers());
-        meterFactory.gauge(
-                Gauge.builder(
-                                "ringfence.timers.overdue",
-                                () -> status.get().timersLateMillis() / 1e3)
-                        .baseUnit("seconds")
-                        .tags(tags)
-                        .description("How long the earliest timer is overdue, or 0."));
+                meters.counter("ringfence.timer.failures", "Timers that the leader postponed.");
+        meters.gauge(
+                "ringfence.timers", "Timers that have not fired.", () -> status.get().timers());
+        meters.gauge(
+                "ringfence.timers.overdue",
+                "seconds",
+                "How long the earliest timer is overdue, or 0.",
+                () -> status.get().timersLateMillis() / 1e3);
     }
 
     public void fired(long lateMillis) {
@@ -69,33 +57,33 @@ public final class EffectsMetrics {
     }
 
     public void deliveryFailed(String outbox) {
-        meters.computeIfAbsent(outbox, this::register).failures().increment();
+        byOutbox.computeIfAbsent(outbox, this::register).failures().increment();
     }
 
     public void registerHandled(String outbox) {
-        meters.computeIfAbsent(outbox, this::register);
+        byOutbox.computeIfAbsent(outbox, this::register);
     }
 
     /** Registers the outboxes that contain events, as far as there is room. */
     public void registerWaiting(Set<String> waiting, Set<String> handled) {
         for (String outbox : waiting) {
-            if (meters.containsKey(outbox)) continue;
+            if (byOutbox.containsKey(outbox)) continue;
             if (isFull(handled)) removeExcept(waiting, handled);
             if (isFull(handled)) return;
-            meters.computeIfAbsent(outbox, this::register);
+            byOutbox.computeIfAbsent(outbox, this::register);
         }
     }
 
     private boolean isFull(Set<String> handled) {
-        return meters.size() >= EffectsLimits.OUTBOXES_MAX + handled.size();
+        return byOutbox.size() >= EffectsLimits.OUTBOXES_MAX + handled.size();
     }
 
     private void removeExcept(Set<String> waiting, Set<String> handled) {
-        for (String outbox : List.copyOf(meters.keySet())) {
+        for (String outbox : List.copyOf(byOutbox.keySet())) {
             if (waiting.contains(outbox) || handled.contains(outbox)) continue;
-            OutboxMeters unused = meters.remove(outbox);
-            unused.gauges().forEach(meterFactory::remove);
-            meterFactory.remove(unused.failures());
+            OutboxMeters unused = byOutbox.remove(outbox);
+            unused.gauges().forEach(meters::remove);
+            meters.remove(unused.failures());
         }
     }
 
@@ -104,49 +92,39 @@ public final class EffectsMetrics {
     }
 
     private OutboxMeters register(String outbox) {
-        Tags own = tags.and("outbox", outbox);
-        List<Gauge> gauges = new ArrayList<>();
-        gauges.add(
-                meterFactory.gauge(
-                        "ringfence.outbox.events",
-                        own,
-                        "Events that are not acknowledged yet.",
-                        () -> outboxes.apply(outbox).events()));
-        gauges.add(
-                meterFactory.gauge(
-                        Gauge.builder("ringfence.outbox.size", () -> outboxes.apply(outbox).bytes())
-                                .baseUnit("bytes")
-                                .tags(own)
-                                .description("The size of these events.")));
-        gauges.add(
-                meterFactory.gauge(
-                        Gauge.builder(
-                                        "ringfence.outbox.age",
-                                        () -> outboxes.apply(outbox).ageMillis() / 1e3)
-                                .baseUnit("seconds")
-                                .tags(own)
-                                .description(
-                                        "How long the oldest of these events has waited, or 0.")));
-        gauges.add(
-                meterFactory.gauge(
-                        Gauge.builder(
-                                        "ringfence.outbox.call.age",
-                                        () -> callAgeMillis(outbox) / 1e3)
-                                .baseUnit("seconds")
-                                .tags(own)
-                                .description(
-                                        "How long the current call of the handler has taken, or"
-                                                + " 0.")));
-        gauges.add(
-                meterFactory.gauge(
-                        "ringfence.outbox.stopped",
-                        own,
-                        "1 while delivery waits for an operator to accept the read model's"
-                                + " position.",
-                        () -> outboxes.apply(outbox).stopped().isPresent() ? 1 : 0));
+        MeterFactory own = meters.with("outbox", outbox);
+        List<Gauge> gauges =
+                List.of(
+                        own.gauge(
+                                "ringfence.outbox.events",
+                                "Events that are not acknowledged yet.",
+                                () -> outboxes.apply(outbox).events()),
+                        own.gauge(
+                                "ringfence.outbox.size",
+                                "bytes",
+                                "The size of these events.",
+                                () -> outboxes.apply(outbox).bytes()),
+                        own.gauge(
+                                "ringfence.outbox.age",
+                                "seconds",
+                                "How long the oldest of these events has waited, or 0.",
+                                () -> outboxes.apply(outbox).ageMillis() / 1e3),
+                        own.gauge(
+                                "ringfence.outbox.call.age",
+                                "seconds",
+                                "How long the current call of the handler has taken, or 0.",
+                                () -> callAgeMillis(outbox) / 1e3),
+                        own.gauge(
+                                "ringfence.outbox.dead.letters",
+                                "Events that were given up, and wait for an operator.",
+                                () -> outboxes.apply(outbox).deadLetters()),
+                        own.gauge(
+                                "ringfence.outbox.stopped",
+                                "1 while delivery waits for an operator to accept the read model's"
+                                        + " position.",
+                                () -> outboxes.apply(outbox).stopped().isPresent() ? 1 : 0));
         return new OutboxMeters(
                 gauges,
-                meterFactory.counter(
-                        "ringfence.outbox.failures", own, "Attempts to deliver that failed."));
+                own.counter("ringfence.outbox.failures", "Attempts to deliver that failed."));
     }
 }

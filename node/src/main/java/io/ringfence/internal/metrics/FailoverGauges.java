@@ -1,25 +1,23 @@
 package io.ringfence.internal.metrics;
 
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Tags;
 import io.ringfence.FailoverBound;
 
 /** Gauges for the longest time without a leader that the node's settings allow. */
 public final class FailoverGauges {
     private FailoverGauges() {}
 
-    public static void register(MeterFactory meterFactory, FailoverBound bound) {
-        gauge(meterFactory, "ended", bound.endedMillis());
-        gauge(meterFactory, "silent", bound.silentMillis());
+    public static void register(MeterFactory meters, FailoverBound bound) {
+        gauge(meters, "ended", bound.endedMillis());
+        gauge(meters, "silent", bound.silentMillis());
     }
 
-    private static void gauge(MeterFactory meterFactory, String leader, long millis) {
-        meterFactory.gauge(
-                Gauge.builder("ringfence.failover.bound", () -> millis / 1_000.0)
-                        .baseUnit("seconds")
-                        .tags(Tags.of("leader", leader))
-                        .description(
-                                "Longest time to replace a leader that crashed or became"
-                                        + " unresponsive, when nothing else is slow or lost."));
+    private static void gauge(MeterFactory meters, String leader, long millis) {
+        meters.with("leader", leader)
+                .gauge(
+                        "ringfence.failover.bound",
+                        "seconds",
+                        "Longest time to replace a leader that crashed or became"
+                                + " unresponsive, when nothing else is slow or lost.",
+                        () -> millis / 1_000.0);
     }
 }

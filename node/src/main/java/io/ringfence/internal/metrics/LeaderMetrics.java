@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.ringfence.Failover;
 import io.ringfence.machines.LeaseReply;
@@ -29,8 +28,7 @@ import java.util.function.ToDoubleFunction;
 
 /** The metrics of the leader on one node; its actor updates them. */
 public final class LeaderMetrics {
-    private final MeterFactory meterFactory;
-    private final Tags tags;
+    private final MeterFactory meters;
     private final Clock clock;
     private final Timer commit;
     private final Timer read;
@@ -50,64 +48,53 @@ public final class LeaderMetrics {
     private final List<Meter> failoverMeters = new ArrayList<>();
     private volatile Optional<LeaderState> leaderState = Optional.empty();
 
-    LeaderMetrics(MeterFactory meterFactory, Tags tags) {
-        this.meterFactory = meterFactory;
-        this.tags = tags;
-        this.clock = meterFactory.clock();
+    LeaderMetrics(MeterFactory meters) {
+        this.meters = meters;
+        this.clock = meters.clock();
         this.commit =
-                meterFactory.latency(
+                meters.latency(
                         "ringfence.commit.latency",
-                        tags,
                         "Time from when the leader received a command until it was committed "
                                 + "and applied.");
         this.read =
-                meterFactory.latency(
+                meters.latency(
                         "ringfence.read.latency",
-                        tags,
                         "Time from when the leader received a query until it was answered.");
         this.lateAnswers =
-                meterFactory.counter(
+                meters.counter(
                         "ringfence.late.answers",
-                        tags,
                         "Responses that were ignored, because they belong to an older campaign,"
                                 + " stream or epoch.");
         this.retries =
-                meterFactory.counter(
+                meters.counter(
                         "ringfence.leader.retries",
-                        tags,
                         "Steps that were retried after the leader's own replica had failed.");
         this.byLease =
-                meterFactory.counter(
+                meters.counter(
                         "ringfence.reads.by.lease",
-                        tags,
                         "Reads that the leader served under its read lease, without a quorum"
                                 + " round.");
         this.fencedTokens =
-                meterFactory.counter(
+                meters.counter(
                         "ringfence.fenced.tokens",
-                        tags,
                         "Requests that were rejected because their token does not hold the lease.");
-        this.failovers =
-                meterFactory.counter("ringfence.failovers", tags, "Failovers to this node.");
+        this.failovers = meters.counter("ringfence.failovers", "Failovers to this node.");
         for (LeaderPhase phase : LeaderPhase.values()) {
             entered.put(
                     phase,
-                    meterFactory.counter(
-                            "ringfence.phases.entered",
-                            tags.and("phase", Labels.of(phase)),
-                            "How often the leader on this node entered the phase."));
+                    meters.with("phase", Labels.of(phase))
+                            .counter(
+                                    "ringfence.phases.entered",
+                                    "How often the leader on this node entered the phase."));
         }
         gauge("ringfence.pending.entries", null, "Entries not yet committed.", this::pending);
         gauge("ringfence.pending.size", "bytes", "Their size.", Replication::pendingBytes);
-        meterFactory.gauge(
-                Gauge.builder(
-                                "ringfence.clock.ahead",
-                                () -> clockSeconds(r -> Optional.of(r.aheadMillis())))
-                        .baseUnit("seconds")
-                        .tags(tags)
-                        .description(
-                                "How far the replicated time is ahead of the time that a majority"
-                                        + " of the voters has reached."));
+        meters.gauge(
+                "ringfence.clock.ahead",
+                "seconds",
+                "How far the replicated time is ahead of the time that a majority"
+                        + " of the voters has reached.",
+                () -> clockSeconds(r -> Optional.of(r.aheadMillis())));
     }
 
     /** Not a number unless this node leads, and knows the value. */
@@ -119,24 +106,13 @@ public final class LeaderMetrics {
                 .orElse(Double.NaN);
     }
 
-    private Gauge clockDifference(ReplicaId peer, Tags of) {
-        Function<ClockReport, Optional<Long>> millis =
-                report -> Optional.ofNullable(report.differenceMillis().get(peer));
-        return meterFactory.gauge(
-                Gauge.builder("ringfence.peer.clock.difference", () -> clockSeconds(millis))
-                        .baseUnit("seconds")
-                        .tags(of)
-                        .description(
-                                "How far the replica's wall clock is ahead of the agreed time."));
+    private double clockDifference(ReplicaId peer) {
+        return clockSeconds(report -> Optional.ofNullable(report.differenceMillis().get(peer)));
     }
 
     private void gauge(
             String name, String unit, String description, ToDoubleFunction<Replication> value) {
-        meterFactory.gauge(
-                Gauge.builder(name, () -> replicated(value))
-                        .baseUnit(unit)
-                        .tags(tags)
-                        .description(description));
+        meters.gauge(name, unit, description, () -> replicated(value));
     }
 
     private double replicated(ToDoubleFunction<Replication> value) {
@@ -177,42 +153,43 @@ public final class LeaderMetrics {
         removePeerMeters();
         peerMetersAt = membership.changedBy();
         for (ReplicaId peer : membership.members().all()) {
-            Tags of = tags.and("peer", peer.name());
-            peerMeters.add(
-                    meterFactory.gauge(
-                            "ringfence.member",
-                            of.and(member(peer, membership.members())),
-                            "1 for each member, labelled with its current role and its target"
-                                    + " role.",
-                            () -> 1));
-            peerMeters.add(
-                    meterFactory.gauge(
-                            "ringfence.lag.entries",
-                            of,
-                            "Entries of the leader's log that the replica has not acknowledged "
-                                    + "yet.",
-                            () -> peerValue(peer, LeaderMetrics::lag)));
-            peerMeters.add(
-                    meterFactory.gauge(
-                            "ringfence.inflight.appends",
-                            of,
-                            "Appends that the replica has not acknowledged yet.",
-                            () -> peerValue(peer, (r, p) -> p.inFlight().size())));
-            peerMeters.add(
-                    meterFactory.gauge(
-                            Gauge.builder("ringfence.peer.silence", () -> silence(peer))
-                                    .baseUnit("seconds")
-                                    .tags(of)
-                                    .description("Time since the replica last responded.")));
-            peerMeters.add(clockDifference(peer, of));
+            peerMeters.addAll(peerGauges(peer, membership.members()));
         }
     }
 
-    /** The member's current role, and the target role of a learner once it has caught up. */
-    private static Tags member(ReplicaId peer, Members members) {
+    private List<Gauge> peerGauges(ReplicaId peer, Members members) {
+        MeterFactory own = meters.with("peer", peer.name());
+        return List.of(
+                own.with("kind", kind(peer, members), "aim", targetRole(peer, members))
+                        .gauge(
+                                "ringfence.member",
+                                "1 for each member, labelled with its current role and its target"
+                                        + " role.",
+                                () -> 1),
+                own.gauge(
+                        "ringfence.lag.entries",
+                        "Entries of the leader's log that the replica has not acknowledged yet.",
+                        () -> peerValue(peer, LeaderMetrics::lag)),
+                own.gauge(
+                        "ringfence.inflight.appends",
+                        "Appends that the replica has not acknowledged yet.",
+                        () -> peerValue(peer, (r, p) -> p.inFlight().size())),
+                own.gauge(
+                        "ringfence.peer.silence",
+                        "seconds",
+                        "Time since the replica last responded.",
+                        () -> silence(peer)),
+                own.gauge(
+                        "ringfence.peer.clock.difference",
+                        "seconds",
+                        "How far the replica's wall clock is ahead of the agreed time.",
+                        () -> clockDifference(peer)));
+    }
+
+    /** The role of a learner once it has caught up. */
+    private static String targetRole(ReplicaId peer, Members members) {
         Members.Aim aim = members.learners().getOrDefault(peer, Members.Aim.NONE);
-        String becomes = aim.inPlaceOf().map(voter -> "replaces " + voter).orElse("votes");
-        return Tags.of("kind", kind(peer, members), "aim", aim.votes() ? becomes : "");
+        return aim.votes() ? aim.inPlaceOf().map(voter -> "replaces " + voter).orElse("votes") : "";
     }
 
     private static String kind(ReplicaId peer, Members members) {
@@ -223,7 +200,7 @@ public final class LeaderMetrics {
     }
 
     private void removePeerMeters() {
-        peerMeters.forEach(meterFactory::remove);
+        peerMeters.forEach(meters::remove);
         peerMeters.clear();
     }
 
@@ -269,18 +246,18 @@ public final class LeaderMetrics {
 
     public void failedOver(Failover last) {
         failovers.increment();
-        failoverMeters.forEach(meterFactory::remove);
+        failoverMeters.forEach(meters::remove);
         failoverMeters.clear();
         last.millis().forEach((phase, millis) -> failoverMeters.add(phaseGauge(phase, millis)));
     }
 
     private Gauge phaseGauge(Failover.Phase phase, long millis) {
-        return meterFactory.gauge(
-                Gauge.builder("ringfence.failover.phase", () -> millis / 1_000.0)
-                        .baseUnit("seconds")
-                        .tags(tags.and("phase", Labels.of(phase)))
-                        .description(
-                                "Time from when the loss was noticed to the end of each phase of"
-                                        + " the last failover."));
+        return meters.with("phase", Labels.of(phase))
+                .gauge(
+                        "ringfence.failover.phase",
+                        "seconds",
+                        "Time from when the loss was noticed to the end of each phase of"
+                                + " the last failover.",
+                        () -> millis / 1_000.0);
     }
 }

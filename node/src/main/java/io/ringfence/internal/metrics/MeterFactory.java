@@ -40,14 +40,26 @@ public final class MeterFactory {
     };
 
     private final CompositeMeterRegistry registry;
-    private final Queue<Meter> gauges = new ConcurrentLinkedQueue<>();
+    private final Queue<Meter> gauges;
+    private final Tags tags;
 
     public MeterFactory() {
         this(Clock.SYSTEM);
     }
 
     MeterFactory(Clock clock) {
-        this.registry = new CompositeMeterRegistry(clock);
+        this(new CompositeMeterRegistry(clock), new ConcurrentLinkedQueue<>(), Tags.empty());
+    }
+
+    private MeterFactory(CompositeMeterRegistry registry, Queue<Meter> gauges, Tags tags) {
+        this.registry = registry;
+        this.gauges = gauges;
+        this.tags = tags;
+    }
+
+    /** A view of this factory whose meters also have these tags, as keys and values in turn. */
+    public MeterFactory with(String... more) {
+        return new MeterFactory(registry, gauges, tags.and(more));
     }
 
     /** Also records in that registry from now on. */
@@ -59,12 +71,12 @@ public final class MeterFactory {
         return registry.config().clock();
     }
 
-    Counter counter(String name, Tags tags, String description) {
+    Counter counter(String name, String description) {
         return Counter.builder(name).tags(tags).description(description).register(registry);
     }
 
     /** Counts bytes. */
-    Counter bytes(String name, Tags tags, String description) {
+    Counter bytes(String name, String description) {
         return Counter.builder(name)
                 .tags(tags)
                 .baseUnit("bytes")
@@ -73,7 +85,7 @@ public final class MeterFactory {
     }
 
     /** A timer with a histogram. */
-    Timer latency(String name, Tags tags, String description) {
+    Timer latency(String name, String description) {
         return Timer.builder(name)
                 .tags(tags)
                 .description(description)
@@ -82,21 +94,32 @@ public final class MeterFactory {
     }
 
     /** A timer without a histogram. */
-    Timer timer(String name, Tags tags, String description) {
+    Timer timer(String name, String description) {
         return Timer.builder(name).tags(tags).description(description).register(registry);
     }
 
     /** A summary with a histogram, whose ascending bucket bounds are {@code steps}. */
-    DistributionSummary sizes(DistributionSummary.Builder size, double... steps) {
-        return size.serviceLevelObjectives(steps).register(registry);
+    DistributionSummary sizes(String name, String unit, String description, double... steps) {
+        return DistributionSummary.builder(name)
+                .baseUnit(unit)
+                .tags(tags)
+                .description(description)
+                .serviceLevelObjectives(steps)
+                .register(registry);
     }
 
-    public Gauge gauge(String name, Tags tags, String description, Supplier<Number> value) {
-        return gauge(Gauge.builder(name, value).tags(tags).description(description));
+    public Gauge gauge(String name, String description, Supplier<Number> value) {
+        return gauge(name, null, description, value);
     }
 
-    public Gauge gauge(Gauge.Builder<?> builder) {
-        Gauge gauge = builder.register(registry);
+    /** {@code unit} is the base unit, or null for a plain number. */
+    public Gauge gauge(String name, String unit, String description, Supplier<Number> value) {
+        Gauge gauge =
+                Gauge.builder(name, value)
+                        .baseUnit(unit)
+                        .tags(tags)
+                        .description(description)
+                        .register(registry);
         gauges.add(gauge);
         return gauge;
     }

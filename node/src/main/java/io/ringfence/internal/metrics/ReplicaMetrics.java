@@ -3,7 +3,6 @@ package io.ringfence.internal.metrics;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.ringfence.api.internal.client.CallMonitor;
 import io.ringfence.protocol.Boundary;
@@ -47,66 +46,52 @@ public final class ReplicaMetrics {
     private long fenced;
     private long discarded;
 
-    ReplicaMetrics(MeterFactory meterFactory, String group, Tags tags) {
+    ReplicaMetrics(MeterFactory meters, String group) {
         this.leaderCalls = CallMonitor.logging(group);
         this.replicaCalls = CallMonitor.logging(group);
-        this.clock = meterFactory.clock();
+        this.clock = meters.clock();
         this.persist =
-                meterFactory.latency(
-                        "ringfence.persist.latency", tags, "Time to write events to the journal.");
+                meters.latency("ringfence.persist.latency", "Time to write events to the journal.");
         this.batchEntries =
-                meterFactory.sizes(
-                        DistributionSummary.builder("ringfence.batch.entries")
-                                .tags(tags)
-                                .description("Entries written by one append."),
-                        ENTRIES);
+                meters.sizes(
+                        "ringfence.batch.entries", null, "Entries written by one append.", ENTRIES);
         this.batchBytes =
-                meterFactory.sizes(
-                        DistributionSummary.builder("ringfence.batch.size")
-                                .baseUnit("bytes")
-                                .tags(tags)
-                                .description("The size of these entries."),
-                        BYTES);
+                meters.sizes("ringfence.batch.size", "bytes", "The size of these entries.", BYTES);
         for (Boundary boundary : Boundary.values()) {
             fencedAt.put(
                     boundary,
-                    meterFactory.counter(
-                            "ringfence.fenced",
-                            tags.and("boundary", Labels.of(boundary)),
-                            "Messages of an older term that were rejected."));
+                    meters.with("boundary", Labels.of(boundary))
+                            .counter(
+                                    "ringfence.fenced",
+                                    "Messages of an older term that were rejected."));
         }
         this.discardedEntries =
-                meterFactory.counter(
+                meters.counter(
                         "ringfence.discarded.entries",
-                        tags,
                         "Entries that the leader's log replaced, and that were not known to "
                                 + "be committed.");
         this.criticals =
-                meterFactory.counter(
-                        "ringfence.critical.reports", tags, "Damage that the replica reported.");
+                meters.counter("ringfence.critical.reports", "Damage that the replica reported.");
         this.snapshotWrite =
-                meterFactory.timer(
-                        "ringfence.snapshot.write", tags, "Snapshots that were written.");
+                meters.timer("ringfence.snapshot.write", "Snapshots that were written.");
         this.snapshotFailures =
-                meterFactory.counter(
+                meters.counter(
                         "ringfence.snapshot.failures",
-                        tags,
                         "Snapshots that could not be written or read back.");
         this.decide =
-                meterFactory.timer(
+                meters.timer(
                         "ringfence.decide",
-                        tags,
                         "Decisions of an event-sourced state machine, on the leader's thread.");
-        this.written = chunks(meterFactory, tags, "written");
-        this.received = chunks(meterFactory, tags, "received");
-        this.sent = chunks(meterFactory, tags, "sent");
+        this.written = chunks(meters, "written");
+        this.received = chunks(meters, "received");
+        this.sent = chunks(meters, "sent");
     }
 
-    private static Counter chunks(MeterFactory meterFactory, Tags tags, String way) {
-        return meterFactory.bytes(
-                "ringfence.chunk.bytes",
-                tags.and("way", way),
-                "Bytes of snapshots that were written, received and sent.");
+    private static Counter chunks(MeterFactory meters, String way) {
+        return meters.with("way", way)
+                .bytes(
+                        "ringfence.chunk.bytes",
+                        "Bytes of snapshots that were written, received and sent.");
     }
 
     /** The current time, for measuring a duration later. */

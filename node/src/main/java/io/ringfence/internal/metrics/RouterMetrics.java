@@ -2,7 +2,6 @@ package io.ringfence.internal.metrics;
 
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
@@ -16,24 +15,21 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts and times the requests of one node's clients, by outcome. */
 public final class RouterMetrics {
-    private final MeterFactory meterFactory;
-    private final Tags tags;
+    private final MeterFactory meters;
     private final Clock clock;
     private final AtomicLong pending = new AtomicLong();
     private final Map<ClientRequest.Kind, Map<String, Timer>> latencies =
             new EnumMap<>(ClientRequest.Kind.class);
     private final Map<String, Counter> rejected = new ConcurrentHashMap<>();
 
-    RouterMetrics(MeterFactory meterFactory, Tags tags) {
-        this.meterFactory = meterFactory;
-        this.tags = tags;
-        this.clock = meterFactory.clock();
+    RouterMetrics(MeterFactory meters) {
+        this.meters = meters;
+        this.clock = meters.clock();
         for (ClientRequest.Kind kind : ClientRequest.Kind.values()) {
             latencies.put(kind, new ConcurrentHashMap<>());
         }
-        meterFactory.gauge(
+        meters.gauge(
                 "ringfence.requests.pending",
-                tags,
                 "Requests of this node's clients without an outcome yet.",
                 pending::get);
     }
@@ -63,17 +59,17 @@ public final class RouterMetrics {
     }
 
     private Timer latency(ClientRequest.Kind kind, String outcome) {
-        return meterFactory.latency(
-                "ringfence.request.latency",
-                tags.and("kind", Labels.of(kind), "outcome", outcome),
-                "Time from when this node received a request until its outcome.");
+        return meters.with("kind", Labels.of(kind), "outcome", outcome)
+                .latency(
+                        "ringfence.request.latency",
+                        "Time from when this node received a request until its outcome.");
     }
 
     private Counter counter(String reason) {
-        return meterFactory.counter(
-                "ringfence.rejected",
-                tags.and("reason", reason),
-                "Requests of this node's clients that were certainly not applied.");
+        return meters.with("reason", reason)
+                .counter(
+                        "ringfence.rejected",
+                        "Requests of this node's clients that were certainly not applied.");
     }
 
     private static String nameOf(Outcome<Payload> outcome) {

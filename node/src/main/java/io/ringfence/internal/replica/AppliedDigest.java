@@ -8,6 +8,8 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import java.nio.ByteBuffer;
@@ -15,11 +17,18 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A running SHA-256 over all applied entries: epoch, index, time, kind and payload. Replicas that
+ * A running digest over all applied entries: epoch, index, time, kind and payload. Replicas that
  * applied the same entries have the same digest. For one thread at a time.
  */
 final class AppliedDigest {
+    /**
+     * SHA-256 would take a twentieth of a write's time, so this data format uses {@link Checksums}.
+     */
+    private static final int CHECKSUMS_FORMAT = SteadyTime.FORMAT;
+
     private final MessageDigest sha256 = sha256();
+    private final MessageDigest checksums = new Checksums();
+    private MessageDigest hash = sha256;
     private byte[] value = new byte[0];
 
     /** Reused for the head of each entry, and for small payloads. */
@@ -37,43 +46,46 @@ final class AppliedDigest {
         value = digest.toByteArray();
     }
 
-    void add(Entry entry) {
-        sha256.update(value);
+    /** {@code format} is the data format that is active after the entry. */
+    void add(Entry entry, int format) {
+        hash = format < CHECKSUMS_FORMAT ? sha256 : checksums;
+        hash.update(value);
         scratch.clear().putLong(entry.epoch().value()).putLong(entry.index().value());
         scratch.putLong(entry.stampMillis()).put(kind(entry.content()));
         addScratch();
         if (entry.content() instanceof Content.Command command) {
             command.session().ifPresent(this::add);
             addBytes(command.payload());
+            add(command.metadata(), "");
         } else if (entry.content() instanceof Content.OpenSession opening) {
             SessionLimits limits = opening.limits();
             ByteBuffer terms = ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES);
             terms.putLong(limits.ttlMillis()).putInt(limits.sessionsMax());
-            sha256.update(terms.putInt(limits.repliesMax()).putLong(limits.replyBytesMax()).flip());
+            hash.update(terms.putInt(limits.repliesMax()).putLong(limits.replyBytesMax()).flip());
             // Entries that earlier builds can write must keep their digest.
-            if (opening.evictsIdle()) sha256.update((byte) 1);
+            if (opening.evictsIdle()) hash.update((byte) 1);
         } else if (entry.content() instanceof Content.CloseSession closing) {
             ByteBuffer session = ByteBuffer.allocate(2 * Long.BYTES);
             session.putLong(closing.session().epoch().value());
-            sha256.update(session.putLong(closing.session().index().value()).flip());
+            hash.update(session.putLong(closing.session().index().value()).flip());
         } else if (entry.content() instanceof Content.Readmitted readmitted) {
             String who = readmitted.replica() + " " + readmitted.incarnation();
-            sha256.update(Payload.utf8(who).buffer());
+            hash.update(Payload.utf8(who).buffer());
         } else if (entry.content() instanceof Content.MembersChanged changed) {
-            sha256.update(Payload.utf8(text(changed.members())).buffer());
+            hash.update(Payload.utf8(text(changed.members())).buffer());
         } else if (entry.content() instanceof Content.Decided decided) {
             add(decided);
         } else if (entry.content() instanceof Content.ClockStep step) {
-            sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(step.millis()).flip());
+            hash.update(ByteBuffer.allocate(Long.BYTES).putLong(step.millis()).flip());
         } else if (entry.content() instanceof Content.VersionRaised raised) {
-            sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.version()).flip());
+            hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.version()).flip());
             // Entries that earlier builds can write must keep their digest.
             if (raised.format() > 0) {
-                sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.format()).flip());
-                sha256.update((byte) (raised.reorders() ? 1 : 0));
+                hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.format()).flip());
+                hash.update((byte) (raised.reorders() ? 1 : 0));
             }
         }
-        value = sha256.digest();
+        value = hash.digest();
     }
 
     private static String text(Members members) {
@@ -100,12 +112,20 @@ final class AppliedDigest {
 
     /** Each part is prefixed with its length, so that no two decisions have the same bytes. */
     private void add(Content.Decided decided) {
-        sha256.update((byte) (decided.session().isPresent() ? 1 : 0));
+        hash.update((byte) (decided.session().isPresent() ? 1 : 0));
         decided.session().ifPresent(this::add);
-        sha256.update((byte) (decided.refusal().isPresent() ? 1 : 0));
+        hash.update((byte) (decided.refusal().isPresent() ? 1 : 0));
         add(decided.refusal().map(Payload::utf8).orElse(decided.reply()));
         decided.events().forEach(this::add);
         if (!decided.effects().isEmpty()) add(Payload.wrap(EffectsCodec.encode(decided.effects())));
+        add(decided.metadata(), decided.commandType());
+    }
+
+    /** Entries that earlier builds can write must keep their digest. */
+    private void add(Metadata metadata, String commandType) {
+        if (metadata.isEmpty() && commandType.isEmpty()) return;
+        add(Payload.utf8(commandType));
+        metadata.pairs().forEach(text -> add(Payload.utf8(text)));
     }
 
     private void add(Payload part) {
@@ -116,15 +136,15 @@ final class AppliedDigest {
 
     private void addBytes(Payload bytes) {
         if (bytes.size() > scratch.capacity()) {
-            sha256.update(bytes.buffer());
+            hash.update(bytes.buffer());
             return;
         }
         bytes.copyTo(scratch.array(), 0);
-        sha256.update(scratch.array(), 0, bytes.size());
+        hash.update(scratch.array(), 0, bytes.size());
     }
 
     private void addScratch() {
-        sha256.update(scratch.array(), 0, scratch.position());
+        hash.update(scratch.array(), 0, scratch.position());
     }
 
     private void add(InSession command) {

@@ -7,6 +7,7 @@ import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.metrics.LeaderMetrics;
 import io.ringfence.internal.metrics.ReplicaMetrics;
+import io.ringfence.persistence.snapshot.Futures;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
@@ -123,7 +124,7 @@ final class Applier<S, C, R> {
                                                 ? new ReplicaMessage.RestoreFailed(
                                                         generation,
                                                         snapshot.id(),
-                                                        SnapshotChunks.cause(failure).toString())
+                                                        Futures.cause(failure).toString())
                                                 : new ReplicaMessage.Restored(
                                                         generation,
                                                         snapshot.id(),
@@ -144,7 +145,7 @@ final class Applier<S, C, R> {
         if (failure != null) {
             int written = snapshot.state().version();
             int known = machine.snapshots(snapshot.position().format()).version();
-            throw new UnreadableState(written, known, SnapshotChunks.cause(failure));
+            throw new UnreadableState(written, known, Futures.cause(failure));
         }
         machine = machine.at(state, snapshot);
         List<Runnable> held = waiting.orElseThrow();

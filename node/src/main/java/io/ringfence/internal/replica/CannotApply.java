@@ -24,7 +24,7 @@ final class CannotApply extends RuntimeException {
                 LATER
                         + ": the group uses version "
                         + version
-                        + " of the state machine's rules, and this release knows up to version "
+                        + " of the state machine, and this release knows up to version "
                         + known
                         + ". Start the later release on this node");
     }

@@ -4,6 +4,8 @@ import io.ringfence.api.Context;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.values.MutationGuard;
+import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.internal.context.DeclaredGrowth;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -11,12 +13,13 @@ import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.session.DecidingState;
-import io.ringfence.protocol.session.DecidingState.Decision;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -50,7 +53,7 @@ record EventDecider<S, C>(
     }
 
     @Override
-    public Decision<S> decide(S state, Entry command, int version, int format) {
+    public EncodedDecision<S> decide(S state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
         EventSourcedMachine<S, C, ?, ?> inFormat = machine.in(format);
         C decoded;
@@ -58,34 +61,62 @@ record EventDecider<S, C>(
             decoded = inFormat.codec().decodeCommand(payload.toByteArray());
         } catch (Throwable e) {
             errors().logIfUnexpected("decoding a command", e);
-            return Decision.refused(ExceptionText.unreadable(e), state);
+            return EncodedDecision.refused(ExceptionText.unreadable(e), state);
         }
-        Context context = context(command.id(), command.stampMillis(), version);
+        EncodedDecision<S> decision = decide(inFormat, state, decoded, command, version);
+        boolean named = decisions.isInspected() && decoded != null;
+        return named ? decision.withCommandType(ValueText.typeOf(decoded)) : decision;
+    }
+
+    private EncodedDecision<S> decide(
+            EventSourcedMachine<S, C, ?, ?> inFormat,
+            S state,
+            C command,
+            Entry entry,
+            int version) {
+        Context context = context(entry.id(), entry.stampMillis(), version, entry.metadata());
         long begun = metrics.deciding();
         try {
-            return decision(state, inFormat.decide(state, context, decoded));
+            return limited(
+                    state,
+                    decisions
+                            .traces()
+                            .decide(
+                                    entry.metadata(),
+                                    command,
+                                    () ->
+                                            inFormat.decide(
+                                                    state, context, command, decisions.guard())));
         } catch (EventSourcedMachine.EncodingFailure e) {
             errors().log("encoding a decision", e);
-            return Decision.refused(FailureText.of(e), state);
+            return EncodedDecision.refused(FailureText.of(e), state);
+        } catch (MutationGuard.Mutation e) {
+            errors().log("deciding on a command", e);
+            return EncodedDecision.refused(FailureText.of(e), state);
         } catch (Throwable e) {
             errors().logIfUnexpected("deciding on a command", e);
-            return Decision.refused(FailureText.of(e), state);
+            return EncodedDecision.refused(FailureText.of(e), state);
         } finally {
-            metrics.decided(command.id(), begun);
+            metrics.decided(entry.id(), begun);
         }
     }
 
     @Override
-    public Decision<S> onTimer(
+    public EncodedDecision<S> onTimer(
             S state, String key, EntryId id, long stampMillis, int version, int format) {
         long begun = metrics.deciding();
         try {
-            return decision(
+            return limited(
                     state,
-                    machine.in(format).onTimer(state, context(id, stampMillis, version), key));
+                    machine.in(format)
+                            .onTimer(
+                                    state,
+                                    context(id, stampMillis, version, Metadata.NONE),
+                                    key,
+                                    decisions.guard()));
         } catch (Throwable e) {
             errors().log("deciding on a timer", e);
-            return Decision.refused(FailureText.of(e), state);
+            return EncodedDecision.refused(FailureText.of(e), state);
         } finally {
             metrics.decided(id, begun);
         }
@@ -101,8 +132,8 @@ record EventDecider<S, C>(
         return StateComparison.of(before, after);
     }
 
-    private Context context(EntryId id, long stampMillis, int version) {
-        return new Context(id, stampMillis, version, stampMillis - stepsMillis);
+    private Context context(EntryId id, long stampMillis, int version, Metadata metadata) {
+        return new Context(id, stampMillis, version, stampMillis - stepsMillis, metadata.values());
     }
 
     @Override
@@ -148,24 +179,16 @@ record EventDecider<S, C>(
                             + FailureText.withClass(e)
                             + "): move the leader, or restart its node";
             return ahead.with(
-                    (state, command, version, format) -> Decision.refused(why, state),
+                    (state, command, version, format) -> EncodedDecision.refused(why, state),
                     ahead.state());
         }
     }
 
-    private Decision<S> decision(S before, EventSourcedMachine.Decided<S> decided) {
+    private EncodedDecision<S> limited(S before, EncodedDecision<S> decided) {
         long bytes = (long) decided.reply().size() + decided.effects().sizeBytes();
         for (Payload event : decided.events()) bytes += Math.max(1, event.size());
-        if (bytes <= bytesMax) {
-            return new Decision<>(
-                    decided.events(),
-                    decided.reply(),
-                    Optional.empty(),
-                    decided.after(),
-                    decided.decoded(),
-                    decided.effects());
-        }
-        return Decision.refused(
+        if (bytes <= bytesMax) return decided;
+        return EncodedDecision.refused(
                 (decided.effects().isEmpty()
                                 ? "its events and its reply have "
                                 : "its events, effects and reply have ")

@@ -89,7 +89,9 @@ final class LeaderReservations<S, C, R> {
     /** Obtained lazily by an epoch's first query, so that an exception rejects only that query. */
     private Optional<Reservation<S, C, R>> held(Machine<S, C, R> machine) {
         if (due) {
-            held = requireNonNull(machine.rules().reservation(ahead), "reservation returned null");
+            held =
+                    requireNonNull(
+                            machine.stateMachine().reservation(ahead), "reservation returned null");
             due = false;
         }
         return held;

@@ -23,6 +23,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -46,7 +47,7 @@ public final class Machine<S, C, R> {
     private static final String APPLYING = "applying a command";
     private static final String CHANGING = "computing a change; watches have to start again";
 
-    private final StateMachine<S, C, R> rules;
+    private final StateMachine<S, C, R> stateMachine;
     private final int replyBytesMax;
     private final ChangeHistory<R> changes;
     private final LeaderDecisions decisions;
@@ -72,22 +73,22 @@ public final class Machine<S, C, R> {
     private Replies<C, R> replies;
 
     public Machine(
-            StateMachine<S, C, R> rules,
+            StateMachine<S, C, R> stateMachine,
             int replyBytesMax,
             ChangeHistory<R> changes,
             LeaderDecisions decisions) {
         this.decisions = decisions;
         this.calls = new MachineCalls(decisions.errors());
-        this.rules = rules;
+        this.stateMachine = stateMachine;
         this.replyBytesMax = replyBytesMax;
         this.changes = changes;
-        this.state = rules.empty();
+        this.state = stateMachine.empty();
         useFormat(DataFormat.FIRST);
     }
 
     private void useFormat(int format) {
         this.format = format;
-        Codec<C, R> codec = MachineFormats.in(format, rules.codec());
+        Codec<C, R> codec = MachineFormats.in(format, stateMachine.codec());
         replies = new Replies<>(codec, format, replyBytesMax, errors());
         changes.use(format, codec);
     }
@@ -108,15 +109,16 @@ public final class Machine<S, C, R> {
     }
 
     /** The user's state machine. Thread-safe. */
-    StateMachine<S, C, R> rules() {
-        return rules;
+    StateMachine<S, C, R> stateMachine() {
+        return stateMachine;
     }
 
     /** A new instance in the initial state. Also clears the change history. */
     Machine<S, C, R> reset() {
         changes.restartAfter(EntryId.ZERO);
         decisions.applied(EntryId.ZERO, Sessions.NONE, 0);
-        return new Machine<>(rules, replyBytesMax, changes, decisions);
+        decisions.state(EntryId.ZERO, null);
+        return new Machine<>(stateMachine, replyBytesMax, changes, decisions);
     }
 
     /** The content of a snapshot. */
@@ -128,7 +130,8 @@ public final class Machine<S, C, R> {
         machine.state = restored.state();
         machine.sessions = restored.sessions();
         machine.effects = restored.effects();
-        decisions.effects().applied(restored.effects());
+        decisions.effects().applied(snapshot.index(), restored.effects());
+        decisions.state(snapshot.at(), restored.state());
         machine.applied = snapshot.at();
         machine.stampMillis = snapshot.position().stampMillis();
         machine.stepsMillis = snapshot.position().stepsMillis();
@@ -153,7 +156,9 @@ public final class Machine<S, C, R> {
      * @param bytesMax see {@link EventDecider}
      */
     Optional<SpeculativeState> speculativeState(int bytesMax, ReplicaMetrics metrics) {
-        if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) return Optional.empty();
+        if (!(stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine)) {
+            return Optional.empty();
+        }
         EventDecider<S, C> decider =
                 new EventDecider<>(machine, bytesMax, metrics, decisions, stepsMillis);
         return Optional.of(
@@ -168,12 +173,14 @@ public final class Machine<S, C, R> {
     private void checkKnown(int version, int format) {
         int known = MachineFormats.HIGHEST;
         if (format > known) throw CannotApply.ofFormat(format, known);
-        if (version > rules.version()) throw CannotApply.ofVersion(version, rules.version());
+        if (version > stateMachine.version()) {
+            throw CannotApply.ofVersion(version, stateMachine.version());
+        }
     }
 
     /** The codec of snapshots in that data format. Thread-safe. */
     SnapshotCodec<S> snapshots(int format) {
-        return DataFormat.in(format, rules.snapshots());
+        return DataFormat.in(format, stateMachine.snapshots());
     }
 
     /** Reads the snapshot at that position. Thread-safe. */
@@ -199,16 +206,19 @@ public final class Machine<S, C, R> {
      */
     public PendingWatch startWatch(WatchFormat.ChangesWatch watch) {
         // Watches use the first instance, whose format is stale after a restart or a restore.
-        Codec<C, R> codec = MachineFormats.in(changes.format(), rules.codec());
+        Codec<C, R> codec = MachineFormats.in(changes.format(), stateMachine.codec());
         C query = codec.decodeCommand(watch.query().toByteArray());
         return new PendingChanges<>(
-                changes, requireNonNull(rules.watched(query), "watched returned null"), watch);
+                changes,
+                requireNonNull(stateMachine.watched(query), "watched returned null"),
+                watch);
     }
 
     /** Makes the applied entries visible to watches and outbox handlers. */
     void publishChanges() {
         changes.publishUpTo(applied);
-        decisions.effects().applied(effects);
+        decisions.effects().applied(applied.index(), effects);
+        decisions.state(applied, state);
         decisions.applied(applied, sessions, stampMillis - stepsMillis);
     }
 
@@ -226,7 +236,7 @@ public final class Machine<S, C, R> {
         applied = entry.id();
         stampMillis = entry.stampMillis();
         stepsMillis += entry.stepMillis();
-        appliedDigest.add(entry);
+        appliedDigest.add(entry, format);
         return reply;
     }
 
@@ -241,7 +251,7 @@ public final class Machine<S, C, R> {
         }
         if (entry.content() instanceof Content.VersionRaised c) {
             checkKnown(c.version(), c.format());
-            if (c.reorders()) state = calls.upgrade(rules, state);
+            if (c.reorders()) state = calls.upgrade(stateMachine, state);
             version = c.version();
             useFormat(c.format());
             return Optional.empty();
@@ -274,7 +284,7 @@ public final class Machine<S, C, R> {
 
     private void change(Entry entry, Content.Decided decided, Optional<DecidingState<?>> computed) {
         if (decided.events().isEmpty() && decided.effects().isEmpty()) return;
-        if (!(rules instanceof EventSourcedMachine<S, C, ?, R> machine)) {
+        if (!(stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine)) {
             throw CannotApply.ofEvents();
         }
         if (!decided.events().isEmpty()) {
@@ -287,7 +297,8 @@ public final class Machine<S, C, R> {
                                 entry.id(),
                                 entry.stampMillis(),
                                 decided.events(),
-                                decided.effects());
+                                decided.effects(),
+                                decided.metadata());
     }
 
     private <E> void change(
@@ -300,7 +311,7 @@ public final class Machine<S, C, R> {
         List<E> events = calls.decode(machine, entry, encoded);
         S after = computed.map(this::own).orElseGet(() -> calls.fold(machine, before, events));
         state = after;
-        addChange(entry, () -> machine.rules().change(before, context, events, after));
+        addChange(entry, () -> machine.definition().change(before, context, events, after));
     }
 
     private void addChange(Entry entry, Supplier<Optional<R>> change) {
@@ -313,11 +324,16 @@ public final class Machine<S, C, R> {
     }
 
     private Context context(Entry entry) {
-        return context(entry.id(), entry.stampMillis());
+        return context(entry.id(), entry.stampMillis(), entry.metadata());
     }
 
-    private Context context(EntryId at, long stampMillis) {
-        return new Context(at, stampMillis, Math.max(1, version), stampMillis - stepsMillis);
+    private Context context(EntryId at, long stampMillis, Metadata metadata) {
+        return new Context(
+                at,
+                stampMillis,
+                Math.max(1, version),
+                stampMillis - stepsMillis,
+                metadata.values());
     }
 
     /** For an entry that is not itself a step. */
@@ -396,7 +412,9 @@ public final class Machine<S, C, R> {
         S before = state;
         Applied<S, R> after;
         try {
-            after = requireNonNull(rules.apply(before, context, command), "apply returned null");
+            after =
+                    requireNonNull(
+                            stateMachine.apply(before, context, command), "apply returned null");
             // Earlier builds accept a null state, and the entries that they applied keep their
             // result.
             if (format != DataFormat.FIRST) {
@@ -411,7 +429,7 @@ public final class Machine<S, C, R> {
                 Reply.of(entry.id(), after.reply()),
                 () -> {
                     state = after.state();
-                    addChange(entry, () -> rules.change(before, context, command, after));
+                    addChange(entry, () -> stateMachine.change(before, context, command, after));
                 });
     }
 
@@ -428,9 +446,10 @@ public final class Machine<S, C, R> {
     /** Calls the state machine's query handler, and propagates its exceptions. */
     R callQuery(S now, C query) {
         R answer =
-                rules instanceof EventSourcedMachine<S, C, ?, R> machine
-                        ? machine.rules().query(now, context(applied, stampMillis), query)
-                        : rules.query(now, query);
+                stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine
+                        ? machine.definition()
+                                .query(now, context(applied, stampMillis, Metadata.NONE), query)
+                        : stateMachine.query(now, query);
         return requireNonNull(answer, "query returned null");
     }
 

@@ -43,7 +43,8 @@ final class OperatorReports {
     void wrote(long millis) {
         if (millis < SLOW_WRITE_MILLIS) return;
         log.warn(
-                "{}: a write to the journal took {} ms: its database or its disk is slow",
+                "{}: a write to the journal took {} ms: its database or its disk is slow, or this"
+                        + " node is short of CPU time",
                 replica,
                 millis);
     }

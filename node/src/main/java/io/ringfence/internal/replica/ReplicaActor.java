@@ -19,6 +19,7 @@ import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
 import com.typesafe.config.Config;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.client.Actors;
 import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
@@ -59,9 +60,9 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Action;
-import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaClock;
+import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -110,16 +111,12 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     public static Behavior<ReplicaMessage> create(
             GroupContext shared, Machine<?, ?, ?> machine, Storage storage, Siblings siblings) {
-        return Behaviors.setup(
-                context ->
-                        Behaviors.withTimers(
-                                timers -> {
-                                    ReplicaActor replica =
-                                            new ReplicaActor(
-                                                    context, timers, shared, machine, storage,
-                                                    siblings);
-                                    return Behaviors.intercept(() -> replica.inbox, replica);
-                                }));
+        return Actors.withTimers(
+                (context, timers) -> {
+                    ReplicaActor replica =
+                            new ReplicaActor(context, timers, shared, machine, storage, siblings);
+                    return Behaviors.intercept(() -> replica.inbox, replica);
+                });
     }
 
     private ReplicaActor(
@@ -139,7 +136,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.written = ReplicaState.blank(shared.replica());
         this.storage = storage;
         this.siblings = siblings;
-        this.stateMachine = machine.rules();
+        this.stateMachine = machine.stateMachine();
         this.changes = machine.changes();
         this.chunks = SnapshotChunks.of(context, shared, storage);
         this.metrics = shared.metrics().replica();
@@ -248,7 +245,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         if (refusesBootstrap(state, messages)) return Effect().none();
         catchUpWithTime();
         volatileState = logKeeper.limited(state, volatileState);
-        Decision decision = rules.on(state, volatileState, messages);
+        ReplicaDecision decision = rules.on(state, volatileState, messages);
         RuleLog.decided(context.getLog(), shared.replica(), messages, decision);
         return carryOut(decision, Optional.of(first.leader()));
     }
@@ -273,6 +270,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .poll(rules.liveLeader(state, volatileState).isPresent())
                 .ifPresent(siblings.group()::tell);
         volatileState = logKeeper.limited(state, volatileState);
+        if (!maySnapshotWait(state)) applier.taker().release();
         for (Action action : logKeeper.relief(rules, state, volatileState, applier)) {
             perform(state, action, Optional.empty());
         }
@@ -288,14 +286,14 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     private EffectBuilder<Event, ReplicaState> decide(ReplicaState state, Message message) {
         catchUpWithTime();
-        Decision decision = rules.on(state, volatileState, message);
+        ReplicaDecision decision = rules.on(state, volatileState, message);
         RuleLog.decided(context.getLog(), shared.replica(), List.of(message), decision);
         return carryOut(decision, Optional.empty());
     }
 
     /** The durability rule, in one place: persist, and only then act. */
     private EffectBuilder<Event, ReplicaState> carryOut(
-            Decision decision, Optional<ActorRef<LeaderMessage>> leader) {
+            ReplicaDecision decision, Optional<ActorRef<LeaderMessage>> leader) {
         long begun = metrics.now();
         long begunMillis = shared.timers().nowMillis();
         if (!decision.events().isEmpty()) beginWrite(decision);
@@ -314,7 +312,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         });
     }
 
-    private void beginWrite(Decision decision) {
+    private void beginWrite(ReplicaDecision decision) {
         inbox.close();
         for (Action action : decision.actions()) {
             if (action instanceof Action.Reply a) shared.recordResponse(a.response(), false);
@@ -342,15 +340,24 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         } else if (action instanceof Action.Reset) {
             applier.reset();
         } else if (!reports.report(action)) {
-            if (action instanceof Action.TakeSnapshot a) onSnapshotStarts(after, a.at().id());
-            snapshots.perform(after, action);
+            if (action instanceof Action.TakeSnapshot a) takeSnapshot(after, a);
+            else snapshots.perform(after, action);
         }
     }
 
-    private void onSnapshotStarts(ReplicaState state, EntryId at) {
+    private void takeSnapshot(ReplicaState state, Action.TakeSnapshot action) {
+        EntryId at = action.at().id();
         retention.onSnapshotStarted(at, state);
-        boolean skips = !volatileState.skipping().equals(SnapshotSkipping.NONE);
-        if (skips && !state.log().isSnapshotMarker(at)) snapshots.stagger();
+        boolean waits = maySnapshotWait(state) && !state.log().isSnapshotMarker(at);
+        if (waits) snapshots.stagger();
+        snapshots.perform(state, action);
+        if (!waits) applier.taker().release();
+    }
+
+    /** No snapshot waits while the log or the heap needs the room. */
+    private boolean maySnapshotWait(ReplicaState state) {
+        return !volatileState.skipping().equals(SnapshotSkipping.NONE)
+                && state.log().sizeBytes() <= volatileState.logLimit().highBytes();
     }
 
     /** Proves ownership first: a process that was superseded during a pause must not respond. */
@@ -446,7 +453,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         volatileState = VolatileState.NONE;
         written = state;
         applier.reset();
-        Decision decision = rules.on(state, volatileState, new Local.Recovered());
+        ReplicaDecision decision = rules.on(state, volatileState, new Local.Recovered());
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));
         if (state.snapshot().isEmpty()) heap.restored(state);
         publish(state);

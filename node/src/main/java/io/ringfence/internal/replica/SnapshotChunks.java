@@ -1,5 +1,7 @@
 package io.ringfence.internal.replica;
 
+import static io.ringfence.persistence.snapshot.Futures.cause;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
@@ -26,7 +28,6 @@ import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -351,11 +352,6 @@ final class SnapshotChunks {
 
     private static boolean isTransient(Throwable failure) {
         return cause(failure) instanceof ChunkFailure.Unavailable;
-    }
-
-    static Throwable cause(Throwable failure) {
-        boolean wrapped = failure instanceof CompletionException && failure.getCause() != null;
-        return wrapped ? cause(failure.getCause()) : failure;
     }
 
     private <T> void then(

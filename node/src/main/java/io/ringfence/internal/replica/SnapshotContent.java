@@ -16,9 +16,4 @@ record SnapshotContent<S>(
     SnapshotRecords records() {
         return new SnapshotRecords(sessions, effects, codec.encode(state, version));
     }
-
-    /** Without timers, and with empty outboxes. */
-    SnapshotContent(S state, Sessions sessions, SnapshotCodec<S> codec, int version) {
-        this(state, sessions, PendingEffects.NONE, codec, version);
-    }
 }

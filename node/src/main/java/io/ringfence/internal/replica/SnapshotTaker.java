@@ -8,6 +8,7 @@ import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.internal.replica.SnapshotVerifier.Coverage;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkedSnapshot;
+import io.ringfence.persistence.snapshot.Futures;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.SnapshotId;
@@ -150,7 +151,7 @@ final class SnapshotTaker {
                 Optional<SnapshotId> stored,
                 Throwable failure) {
             if (!ended.complete(null)) return;
-            Throwable cause = SnapshotChunks.cause(failure);
+            Throwable cause = Futures.cause(failure);
             SnapshotFailure described = describing.apply(request.at().id(), cause);
             replica.tell(
                     new ReplicaMessage.SnapshotWriteFailed(

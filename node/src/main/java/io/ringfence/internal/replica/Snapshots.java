@@ -32,7 +32,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Carries out the snapshot actions that the rules decide on. */
 final class Snapshots {
+    /** For each group of the node, up to {@link #STAGGER_MILLIS_MAX}. */
     private static final long STAGGER_MILLIS = 600;
+
+    private static final long STAGGER_MILLIS_MAX = 15_000;
 
     private final ActorContext<ReplicaMessage> context;
     private final ActorSystem<?> system;
@@ -62,12 +65,14 @@ final class Snapshots {
 
     /**
      * All replicas take a snapshot at the same entry. If they also wrote it at the same moment, no
-     * quorum would be at full speed, so each waits for a random time.
+     * quorum would be at full speed, so each waits for a random time. Groups with an even load also
+     * reach their snapshots together, so that time grows with their number.
      */
     void stagger() {
         applier.taker().hold();
+        long spanMillis = Math.min(STAGGER_MILLIS * shared.budget().groups(), STAGGER_MILLIS_MAX);
         Duration pause =
-                Duration.ofMillis(Math.floorMod(shared.timers().tick().chance(), STAGGER_MILLIS));
+                Duration.ofMillis(Math.floorMod(shared.timers().tick().chance(), spanMillis));
         context.scheduleOnce(pause, context.getSelf(), new ReplicaMessage.SnapshotDue());
     }
 

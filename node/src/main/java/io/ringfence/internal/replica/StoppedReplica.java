@@ -14,8 +14,8 @@ import io.ringfence.persistence.Journal;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.message.Local;
-import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
@@ -143,7 +143,7 @@ public final class StoppedReplica implements AutoCloseable {
         }
 
         private Effect<Event, ReplicaState> onTell(ReplicaState state, Tell m) {
-            Decision decision = rules.on(state, VolatileState.NONE, m.message());
+            ReplicaDecision decision = rules.on(state, VolatileState.NONE, m.message());
             return Effect()
                     .persist(decision.events())
                     .thenRun(after -> m.written().complete(after));

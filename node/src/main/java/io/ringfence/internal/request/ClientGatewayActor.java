@@ -91,13 +91,14 @@ public final class ClientGatewayActor {
                     respond.accept(new ClientWire.Response(request.id(), admitted));
                 };
         if (request instanceof ClientWire.PlainRequest m) {
-            return new ClientRequest(kindOf(m), m.payload(), within, outcome);
+            return new ClientRequest(kindOf(m), m.payload(), within, outcome).with(m.metadata());
         }
         if (request instanceof ClientWire.ReadRequest m) {
             return ClientRequest.query(m.query(), m.consistency(), within, outcome);
         }
         if (request instanceof ClientWire.SessionRequest m) {
-            return ClientRequest.inSession(m.session(), m.payload(), within, outcome);
+            return ClientRequest.inSession(m.session(), m.payload(), within, outcome)
+                    .with(m.metadata());
         }
         if (request instanceof ClientWire.OpenSessionRequest) {
             return new ClientRequest(

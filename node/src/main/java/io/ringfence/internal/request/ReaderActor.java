@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.internal.config.MemoryBudget.Buffer;
@@ -105,12 +106,9 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     public static Behavior<ReaderMessage> create(
             GroupContext shared, ActorRef<ReplicaMessage> replica, ActorRef<RouterMessage> router) {
         Behavior<ReaderMessage> behavior =
-                Behaviors.setup(
-                        context ->
-                                Behaviors.withTimers(
-                                        timers ->
-                                                new ReaderActor(
-                                                        context, timers, shared, replica, router)));
+                Actors.withTimers(
+                        (context, timers) ->
+                                new ReaderActor(context, timers, shared, replica, router));
         return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart());
     }
 

@@ -13,12 +13,12 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.DeathWatch;
 import io.ringfence.api.internal.client.PendingRequests;
 import io.ringfence.api.internal.client.RequestBatches;
-import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -52,7 +52,8 @@ import java.util.Set;
 
 /**
  * Sends the requests of one node's clients to the leader, and buffers them while there is none. A
- * command is resent to another leader only after the first has reported that it did not apply it.
+ * session command is resent until its deadline. Any other command is resent only after a leader has
+ * reported that it did not apply it.
  */
 public final class RouterActor extends AbstractBehavior<RouterMessage> {
     /** Requests that arrived before this message go to the leader together. */
@@ -137,16 +138,9 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     public static Behavior<RouterMessage> create(GroupContext shared, Backlogs backlogs) {
         Set<ActorRef<ServingState>> subscribers = new LinkedHashSet<>();
         Behavior<RouterMessage> behavior =
-                Behaviors.setup(
-                        context ->
-                                Behaviors.withTimers(
-                                        timers ->
-                                                new RouterActor(
-                                                        context,
-                                                        timers,
-                                                        shared,
-                                                        backlogs,
-                                                        subscribers)));
+                Actors.withTimers(
+                        (context, timers) ->
+                                new RouterActor(context, timers, shared, backlogs, subscribers));
         return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart());
     }
 
@@ -198,29 +192,21 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     }
 
     private Behavior<RouterMessage> take(List<ClientRequest> requests) {
+        Duration tick = shared.settings().tick();
         if (pendingRequests.size() == 0 && !timers.isTimerActive(new Wake())) {
-            timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
+            timers.startTimerWithFixedDelay(new Wake(), tick);
         }
         long nowMillis = shared.timers().nowMillis();
         long bytesMax = shared.budget().requestBytes(shared.settings().leader());
         for (ClientRequest each : requests) {
-            add(shared.metrics().router().measured(each), nowMillis, bytesMax);
+            ClientRequest request = shared.metrics().router().measured(each);
+            if (pendingRequests.admits(request, shared.settings().requestsMax(), bytesMax, tick)) {
+                pendingRequests.add(request, nowMillis);
+            }
         }
         if (!dispatchScheduled) getContext().getSelf().tell(new Dispatch());
         dispatchScheduled = true;
         return this;
-    }
-
-    private void add(ClientRequest request, long nowMillis, long bytesMax) {
-        int count = pendingRequests.size();
-        long bytes = pendingRequests.bytes();
-        if (count < shared.settings().requestsMax()
-                && WaitingBytes.fits(request.payload(), bytes, bytesMax)) {
-            pendingRequests.add(request, nowMillis);
-            return;
-        }
-        long retryAfter = shared.settings().tick().toMillis();
-        request.outcome().accept(WaitingBytes.overloaded("requests", count, bytes, retryAfter));
     }
 
     /** Sends waiting requests to the leader, if one serves. */
@@ -256,7 +242,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         ActorRef<RouterMessage> self = getContext().getSelf();
         return switch (request.kind()) {
             case COMMAND ->
-                    new LeaderMessage.Submit(id, request.payload(), request.session(), self);
+                    new LeaderMessage.Submit(
+                            id, request.payload(), request.session(), self, request.metadata());
             case OPEN_SESSION -> new LeaderMessage.OpenSession(id, self);
             case MARK -> new LeaderMessage.TakeSnapshot(id, self);
             case PROMOTE -> new LeaderMessage.Promote(id, self);

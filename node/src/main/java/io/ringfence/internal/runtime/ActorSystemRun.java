@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,21 +39,16 @@ final class ActorSystemRun {
     private final ActorSystem<?> system;
     private final NodeProgram program;
 
-    private ActorSystemRun(
-            NodePlace place, Database database, ActorSystem<?> system, NodeProgram program) {
-        this.place = place;
-        this.database = database;
-        this.system = system;
-        this.program = program;
-    }
-
     /** Throws {@link StartupException} if the actor system cannot be created. */
-    static ActorSystemRun start(
+    ActorSystemRun(
             NodePlace place,
             Config settings,
             Database database,
             HostSetup host,
             NodeProgram program) {
+        this.place = place;
+        this.database = database;
+        this.program = program;
         Config config = Journal.configure(settings, database);
         validate(config);
         try {
@@ -62,7 +58,7 @@ final class ActorSystemRun {
                             new OwnershipSetup(host.ownership()),
                             GuardedTls.setup(),
                             host);
-            return new ActorSystemRun(place, database, program.create(setup), program);
+            this.system = program.create(setup);
         } catch (RuntimeException e) {
             throw new StartupException(
                     "the actor system cannot start: " + ExceptionText.message(e), e);
@@ -81,9 +77,10 @@ final class ActorSystemRun {
         return system;
     }
 
-    void startProgram() {
+    void startGroups(Consumer<ActorSystem<?>> groups) {
         try {
-            program.startGroups(system);
+            groups.accept(system);
+            program.started(system);
         } catch (RuntimeException e) {
             if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) throw e;
             // The join timed out before startup had finished, which is handled like any shutdown.

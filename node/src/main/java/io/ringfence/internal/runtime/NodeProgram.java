@@ -5,11 +5,15 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import io.ringfence.protocol.replica.ReplicaState;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 
-/** The callbacks with which an application configures and uses its node's actor systems. */
+/** What differs between the host of an application and the host of the standalone server. */
 public interface NodeProgram {
+    /** Called once the data directory is locked, and before the database starts. */
+    default void open(Path directory) throws InterruptedException {}
+
     /**
      * The settings of the next actor system, except those of the journal.
      *
@@ -18,10 +22,11 @@ public interface NodeProgram {
     Config settings(List<HostPort> seeds);
 
     /**
-     * Whether the cluster is the application's. If so, only its first seed may bootstrap it, as
-     * usual in Akka, because a second cluster would duplicate the application's singletons.
+     * Whether the application creates the actor systems. If so, the cluster is the application's
+     * too, and only its first seed may bootstrap it, as usual in Akka, because a second cluster
+     * would duplicate the application's singletons.
      */
-    default boolean isGuest() {
+    default boolean suppliesSystem() {
         return false;
     }
 
@@ -37,12 +42,12 @@ public interface NodeProgram {
         return ActorSystem.create(Behaviors.empty(), "ringfence", setup);
     }
 
-    /** Starts the groups. The actor system may terminate meanwhile. */
-    void startGroups(ActorSystem<?> system);
+    /** Called when the groups have started. The actor system may terminate meanwhile. */
+    default void started(ActorSystem<?> system) {}
 
     /** The Artery addresses of all nodes that are known now. May block. */
     List<HostPort> nodes();
 
-    /** Reports that the groups are unavailable on this node. The reason is shown to clients. */
-    void unavailable(String reason);
+    /** Called after the last actor system, and before the database stops. */
+    default void close() {}
 }

@@ -1,5 +1,6 @@
 package io.ringfence.internal.runtime;
 
+import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import io.ringfence.Ringfence.Afterwards;
 import io.ringfence.internal.config.GuestConfig;
@@ -13,6 +14,7 @@ import io.ringfence.persistence.Schema;
 import io.ringfence.persistence.StartupException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,17 +32,27 @@ public final class NodeRuntime {
     private final NodeDatabase database;
     private final ShutdownSequence shutdown;
     private final NodeProgram program;
+    private final Consumer<ActorSystem<?>> groups;
+    private final Consumer<String> unavailable;
     private ActorSystemRun current;
 
+    /**
+     * @param groups starts the groups on each actor system
+     * @param unavailable receives the reason, for clients, why the node has no actor system
+     */
     public NodeRuntime(
             NodePlace place,
             NodeDatabase database,
             ShutdownSequence shutdown,
-            NodeProgram program) {
+            NodeProgram program,
+            Consumer<ActorSystem<?>> groups,
+            Consumer<String> unavailable) {
         this.place = place;
         this.database = database;
         this.shutdown = shutdown;
         this.program = program;
+        this.groups = groups;
+        this.unavailable = unavailable;
     }
 
     /**
@@ -79,7 +91,7 @@ public final class NodeRuntime {
     public boolean run() throws InterruptedException {
         Afterwards afterwards = await();
         while (afterwards == Afterwards.REJOIN && !shutdown.requested()) {
-            program.unavailable("the node has left the cluster, and is joining it again");
+            unavailable.accept("the node has left the cluster, and is joining it again");
             LOG.info("joining the cluster again");
             current = startAgain(current.joinFailed());
             afterwards = await();
@@ -110,16 +122,20 @@ public final class NodeRuntime {
 
     private ActorSystemRun start(boolean joinFailed) throws InterruptedException {
         Database running = prepareDatabase();
-        List<HostPort> seeds = program.isGuest() ? place.seeds() : inOrder(running, joinFailed);
+        List<HostPort> seeds =
+                program.suppliesSystem() ? place.seeds() : inOrder(running, joinFailed);
         // Finding the cluster takes a while, in which the database session may end.
         return start(running, settings(seeds, joinFailed), database.acquireOwnership(place));
     }
 
-    /** After a failed join, listening seeds have had enough time, so the timeout is not raised. */
+    /**
+     * After a failed join, listening seeds have had enough time, so their timeout is not raised.
+     */
     private Config settings(List<HostPort> seeds, boolean joinFailed) {
         Config settings = program.settings(seeds);
-        if (program.isGuest() || joinFailed) return settings;
-        return SeedOrder.withSeedTimeout(settings, place, seeds);
+        if (program.suppliesSystem()) return settings;
+        Config patient = SeedOrder.withJoinTimeout(settings, place.groups().size());
+        return joinFailed ? patient : SeedOrder.withSeedTimeout(patient, place, seeds);
     }
 
     private List<HostPort> inOrder(Database running, boolean joinFailed)
@@ -135,10 +151,10 @@ public final class NodeRuntime {
         HostSetup host =
                 new HostSetup(
                         place.groups().size(), ownership, () -> database.reacquireOwnership(place));
-        ActorSystemRun run = ActorSystemRun.start(place, settings, running, host, program);
+        ActorSystemRun run = new ActorSystemRun(place, settings, running, host, program);
         shutdown.setCurrent(run.system());
         try {
-            run.startProgram();
+            run.startGroups(groups);
             return run;
         } catch (RuntimeException e) {
             shutdown.clearCurrent();
@@ -158,11 +174,11 @@ public final class NodeRuntime {
             } catch (ReplicaTaken e) {
                 throw e;
             } catch (StartupException e) {
-                program.unavailable(e.getMessage());
+                unavailable.accept(e.getMessage());
                 LOG.warn("cannot join the cluster yet: {}", e.getMessage());
                 shutdown.pause(RETRY_INTERVAL);
             } catch (RuntimeException e) {
-                program.unavailable("the node cannot start again yet: " + e);
+                unavailable.accept("the node cannot start again yet: " + e);
                 LOG.warn("cannot join the cluster yet", e);
                 shutdown.pause(RETRY_INTERVAL);
             }

@@ -126,7 +126,7 @@ public final class ShutdownSequence {
     }
 
     /** Sleeps, and throws as soon as a shutdown is requested. */
-    public void pause(Duration period) throws InterruptedException {
+    void pause(Duration period) throws InterruptedException {
         if (requested.await(period.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new InterruptedException("shutdown was requested");
         }

@@ -33,4 +33,7 @@ public interface PositionedTarget<P> {
      * @return the position, which is durable
      */
     Position write(Attempt attempt, List<P> events) throws SQLException;
+
+    /** The same target, whose transactions a framework begins and ends. */
+    PositionedTarget<P> in(Transactions transactions);
 }

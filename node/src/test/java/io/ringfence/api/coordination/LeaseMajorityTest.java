@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
-import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.ringfence.Gate;
+import io.ringfence.Disk;
+import io.ringfence.TcpProxy;
+import io.ringfence.TestMember;
+import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import java.time.Duration;
 import java.util.List;
@@ -46,61 +46,59 @@ class LeaseMajorityTest {
                     }
                     """);
 
-    private final LeaseNode group = LeaseNode.alone("");
-    private final List<Gate> gates = List.of(Gate.open(), Gate.open());
-    private final ActorSystem<Void> a = start(gates.get(0));
-    private final ActorSystem<Void> b = start(gates.get(1));
+    private final LeaseNode group = LeaseNode.alone(Disk.empty(), "");
+    private final List<TcpProxy> proxies =
+            List.of(new TcpProxy(TestPorts.free()), new TcpProxy(TestPorts.free()));
+    private final TestMember a = start(proxies.get(0));
+    private final TestMember b = start(proxies.get(1));
 
     /** The group stays reachable during a partition, because it is in another cluster. */
-    private ActorSystem<Void> start(Gate gate) {
+    private TestMember start(TcpProxy proxy) {
         Config config =
-                RESOLVER.withFallback(gate.settings())
+                RESOLVER.withFallback(proxy.nodeSettings())
                         .withFallback(TestSettings.QUICK_CLUSTER)
                         .withFallback(ConfigFactory.load());
         ActorSystemSetup setup =
                 ActorSystemSetup.create(
                         BootstrapSetup.create(config), LeaseGroupSetup.of(group.group()::submit));
-        return ActorSystem.create(Behaviors.empty(), "app", setup);
+        return new TestMember(setup);
     }
 
     @AfterEach
     void stop() {
-        LeaseNode.end(a);
-        LeaseNode.end(b);
-        gates.forEach(Gate::close);
+        a.crash();
+        b.crash();
+        proxies.forEach(TcpProxy::close);
         group.close();
     }
 
     @BeforeEach
     void join() {
-        LeaseNode.join(a, a);
-        LeaseNode.join(b, a);
+        a.join(a);
+        b.join(a);
         awaitMembers(a, 2);
         awaitMembers(b, 2);
         assertThat(hasTheLease(a) || hasTheLease(b)).isFalse();
     }
 
-    private static boolean hasTheLease(ActorSystem<?> system) {
-        return FencingTokens.get(system).of("app-akka-sbr").isPresent();
+    private static boolean hasTheLease(TestMember member) {
+        return FencingTokens.get(member.system()).of("test-akka-sbr").isPresent();
     }
 
-    private static void awaitMembers(ActorSystem<?> system, int count) {
-        TestProbe.create(system)
-                .awaitAssert(
-                        TIMEOUT,
-                        () -> {
-                            Cluster cluster = Cluster.get(system);
-                            assertThat(cluster.isTerminated()).isFalse();
-                            assertThat(cluster.state().getMembers()).hasSize(count);
-                            assertThat(cluster.state().getUnreachable()).isEmpty();
-                            return null;
-                        });
+    private static void awaitMembers(TestMember member, int count) {
+        member.await(
+                () -> {
+                    Cluster cluster = Cluster.get(member.system());
+                    assertThat(cluster.isTerminated()).isFalse();
+                    assertThat(cluster.state().getMembers()).hasSize(count);
+                    assertThat(cluster.state().getUnreachable()).isEmpty();
+                });
     }
 
     @Test
     @DisplayName("with lease-majority the half that has the lease continues without the other")
     void theHalfWithTheLeaseSurvives() {
-        LeaseNode.end(b);
+        b.crash();
         awaitMembers(a, 1);
         assertThat(hasTheLease(a)).isTrue();
     }
@@ -108,12 +106,12 @@ class LeaseMajorityTest {
     @Test
     @DisplayName("with lease-majority a partition downs the half that does not get the lease")
     void theHalfWithoutTheLeaseIsDowned() {
-        CompletableFuture<?> endOfA = a.getWhenTerminated().toCompletableFuture();
-        CompletableFuture<?> endOfB = b.getWhenTerminated().toCompletableFuture();
-        gates.forEach(Gate::close);
+        CompletableFuture<?> endOfA = a.system().getWhenTerminated().toCompletableFuture();
+        CompletableFuture<?> endOfB = b.system().getWhenTerminated().toCompletableFuture();
+        proxies.forEach(TcpProxy::close);
         // Both halves request the lease, and either may win.
         assertThat(CompletableFuture.anyOf(endOfA, endOfB)).succeedsWithin(TIMEOUT);
-        ActorSystem<Void> left = endOfA.isDone() ? b : a;
+        TestMember left = endOfA.isDone() ? b : a;
         awaitMembers(left, 1);
         assertThat(hasTheLease(left)).isTrue();
     }

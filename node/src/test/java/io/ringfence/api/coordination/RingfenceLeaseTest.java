@@ -16,6 +16,7 @@ import akka.coordination.lease.LeaseSettings;
 import akka.coordination.lease.javadsl.Lease;
 import akka.coordination.lease.javadsl.LeaseProvider;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.Disk;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.machines.Registry;
 import io.ringfence.protocol.EntryId;
@@ -44,7 +45,7 @@ class RingfenceLeaseTest {
 
     @BeforeEach
     void start() {
-        node = LeaseNode.alone(USED);
+        node = LeaseNode.alone(Disk.empty(), USED);
         system = node.system();
     }
 

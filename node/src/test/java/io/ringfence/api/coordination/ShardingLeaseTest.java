@@ -2,7 +2,6 @@ package io.ringfence.api.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.FishingOutcome;
 import akka.actor.testkit.typed.javadsl.FishingOutcomes;
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -14,16 +13,13 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Down;
-import io.ringfence.api.Outcome;
-import io.ringfence.machines.LeaseCommand;
+import io.ringfence.Disk;
+import io.ringfence.TestMember;
 import io.ringfence.machines.LeaseCommand.Acquire;
 import io.ringfence.machines.LeaseCommand.Release;
 import io.ringfence.machines.LeaseCommand.Renew;
 import io.ringfence.machines.LeaseReply.Granted;
 import io.ringfence.machines.LeaseReply.Released;
-import io.ringfence.machines.SuiteReply;
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,8 +48,8 @@ class ShardingLeaseTest {
     private static final String B = "b";
     private static final String C = "c";
 
-    private final List<ActorSystem<Void>> services = new ArrayList<>();
-    private final LeaseNode node = LeaseNode.alone("");
+    private final List<TestMember> services = new ArrayList<>();
+    private final LeaseNode node = LeaseNode.alone(Disk.empty(), "");
     private final TestProbe<Report> probe = TestProbe.create(node.system());
 
     /** What the entity reports when it starts and stops. */
@@ -61,21 +57,21 @@ class ShardingLeaseTest {
 
     @AfterEach
     void stop() {
-        services.forEach(LeaseNode::end);
+        TestMember.closeAll(services);
         node.close();
     }
 
     /** The lease of the entity's shard, as Akka names it. */
     private static String leaseOf(String entity) {
-        return "lease-shard-jobs-" + Math.abs(entity.hashCode() % SHARDS);
+        return "test-shard-jobs-" + Math.abs(entity.hashCode() % SHARDS);
     }
 
     private void startServices(Duration timeout) {
         for (int i = 0; i < 2; i++) services.add(service(timeout));
-        node.awaitMembers(3);
+        node.awaitMembersUp(3);
     }
 
-    private ActorSystem<Void> service(Duration timeout) {
+    private TestMember service(Duration timeout) {
         String settings =
                 """
                 akka.cluster.sharding {
@@ -90,14 +86,19 @@ class ShardingLeaseTest {
                 }
                 """
                         .formatted(SHARDS, timeout.toSeconds());
-        ActorSystem<Void> system = LeaseNode.service(settings);
-        LeaseNode.join(system, node.system());
+        TestMember service = LeaseNode.service(settings).join(node);
+        ActorSystem<Void> system = service.system();
         ClusterSharding.get(system)
                 .init(
                         Entity.of(JOBS, context -> entity(context.getEntityId(), probe.getRef()))
                                 .withStopMessage("stop")
                                 .withRole("service"));
-        return system;
+        return service;
+    }
+
+    /** The service whose actor has sent the report. */
+    private TestMember sender(Report report) {
+        return services.stream().filter(s -> s.system() == report.at()).findFirst().orElseThrow();
     }
 
     private static Behavior<String> entity(String id, ActorRef<Report> to) {
@@ -119,11 +120,11 @@ class ShardingLeaseTest {
                 });
     }
 
-    private static void work(ActorSystem<?> from, String entity) {
-        ClusterSharding.get(from).entityRefFor(JOBS, entity).tell("work");
+    private static void work(TestMember from, String entity) {
+        ClusterSharding.get(from.system()).entityRefFor(JOBS, entity).tell("work");
     }
 
-    private ActorSystem<Void> other(ActorSystem<?> than) {
+    private TestMember other(TestMember than) {
         return services.stream().filter(s -> s != than).findFirst().orElseThrow();
     }
 
@@ -133,7 +134,7 @@ class ShardingLeaseTest {
     }
 
     /** Retries, because Akka may lose a message to a shard's old location. */
-    private Report beginsAfterWork(ActorSystem<?> from, String entity) {
+    private Report beginsAfterWork(TestMember from, String entity) {
         return probe.awaitAssert(
                 TIMEOUT,
                 () -> {
@@ -146,15 +147,9 @@ class ShardingLeaseTest {
         return word.begins() ? FishingOutcomes.complete() : FishingOutcomes.continueAndIgnore();
     }
 
-    private SuiteReply reply(LeaseCommand command) {
-        Outcome<SuiteReply> outcome =
-                node.group().submit(command, TIMEOUT).toCompletableFuture().join();
-        assertThat(outcome).isInstanceOf(Outcome.Done.class);
-        return ((Outcome.Done<SuiteReply>) outcome).result();
-    }
-
     private EntryId anotherTakes(String entity) {
-        return ((Granted) reply(new Acquire(leaseOf(entity), "another", LONG.toMillis()))).token();
+        return ((Granted) node.write(new Acquire(leaseOf(entity), "another", LONG.toMillis())))
+                .token();
     }
 
     @Test
@@ -164,11 +159,10 @@ class ShardingLeaseTest {
     void aShardMovesWithItsLease() {
         startServices(LONG);
         Report first = beginsAfterWork(services.get(0), A);
-        ActorSystem<Void> next = other(first.at());
-        CoordinatedShutdown.get(first.at()).runAll(CoordinatedShutdown.clusterLeavingReason());
-        first.at().getWhenTerminated().toCompletableFuture().join();
+        TestMember next = other(sender(first));
+        sender(first).leave();
         Report second = beginsAfterWork(next, A);
-        assertThat(second.at()).isSameAs(next);
+        assertThat(second.at()).isSameAs(next.system());
         assertThat(second.token()).isGreaterThan(first.token());
     }
 
@@ -177,13 +171,12 @@ class ShardingLeaseTest {
     void aShardOutlivesItsNode() {
         startServices(SHORT);
         Report first = beginsAfterWork(services.get(0), A);
-        ActorSystem<Void> next = other(first.at());
-        Down down = new Down(Cluster.get(first.at()).selfMember().address());
-        LeaseNode.end(first.at());
-        Cluster.get(node.system()).manager().tell(down);
-        node.awaitMembers(2);
+        TestMember next = other(sender(first));
+        sender(first).crash();
+        node.down(sender(first));
+        node.await(() -> assertThat(node.members()).hasSize(2));
         Report second = beginsAfterWork(next, A);
-        assertThat(second.at()).isSameAs(next);
+        assertThat(second.at()).isSameAs(next.system());
         assertThat(second.token()).isGreaterThan(first.token());
     }
 
@@ -201,11 +194,11 @@ class ShardingLeaseTest {
         work(services.get(0), C);
         probe.expectNoMessage(Duration.ofSeconds(1));
 
-        assertThat(reply(new Release(leaseOf(A), released))).isEqualTo(new Released(released));
+        assertThat(node.write(new Release(leaseOf(A), released))).isEqualTo(new Released(released));
         assertThat(beginsAfterWork(services.get(0), A).token()).isGreaterThan(released);
 
         Renew briefly = new Renew(leaseOf(C), expiring, OptionalLong.of(500));
-        assertThat(reply(briefly)).isInstanceOf(Granted.class);
+        assertThat(node.write(briefly)).isInstanceOf(Granted.class);
         assertThat(beginsAfterWork(services.get(0), C).token()).isGreaterThan(expiring);
     }
 }

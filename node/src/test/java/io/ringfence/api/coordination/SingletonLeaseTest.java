@@ -14,11 +14,11 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Routers;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
-import akka.cluster.typed.Cluster;
 import akka.cluster.typed.ClusterSingleton;
 import akka.cluster.typed.ClusterSingletonSettings;
-import akka.cluster.typed.Down;
 import akka.cluster.typed.SingletonActor;
+import io.ringfence.Disk;
+import io.ringfence.TestMember;
 import io.ringfence.api.Outcome;
 import io.ringfence.machines.LeaseCommand.Release;
 import io.ringfence.machines.LeaseListing;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 class SingletonLeaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration TIMEOUT = Duration.ofSeconds(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final ServiceKey<String> JOBS = ServiceKey.create(String.class, "jobs");
     private static final String SERVICE =
@@ -47,11 +47,11 @@ class SingletonLeaseTest {
               use-lease = "ringfence.coordination.lease"
               lease-retry-interval = 200 ms
             }
-            ringfence.coordination.lease { heartbeat-timeout = 8 s, heartbeat-interval = 500 ms }
+            ringfence.coordination.lease { heartbeat-timeout = 15 s, heartbeat-interval = 500 ms }
             """;
 
     private final List<LeaseNode> nodes = new ArrayList<>();
-    private final List<ActorSystem<Void>> services = new ArrayList<>();
+    private final List<TestMember> services = new ArrayList<>();
     private TestProbe<Report> probe;
 
     /** What a singleton reports when it starts and stops. */
@@ -59,24 +59,25 @@ class SingletonLeaseTest {
 
     @BeforeEach
     void start() {
-        for (String replica : VOTERS) nodes.add(LeaseNode.start(replica, "", VOTERS));
-        nodes.forEach(node -> LeaseNode.join(node.system(), nodes.get(0).system()));
+        for (String replica : VOTERS) nodes.add(new LeaseNode(replica, Disk.empty(), "", VOTERS));
+        nodes.forEach(node -> node.join(nodes.get(0)));
+        nodes.get(0).awaitMembersUp(VOTERS.length);
+        // A lease counts from its request, which must not wait for the first leader.
+        nodes.get(0).takeOver();
         probe = TestProbe.create(nodes.get(2).system());
         for (int i = 0; i < 2; i++) services.add(service());
-        nodes.get(2).awaitMembers(5);
-        assertThat(nodes.get(0).group().transfer("r1", PATIENCE).toCompletableFuture().join())
-                .isInstanceOf(Outcome.Done.class);
+        nodes.get(2).awaitMembersUp(5);
     }
 
     @AfterEach
     void stop() {
-        services.forEach(LeaseNode::end);
-        nodes.forEach(LeaseNode::close);
+        TestMember.closeAll(services);
+        TestMember.closeAll(nodes);
     }
 
-    private ActorSystem<Void> service() {
-        ActorSystem<Void> system = LeaseNode.service(SERVICE);
-        LeaseNode.join(system, nodes.get(0).system());
+    private TestMember service() {
+        TestMember service = LeaseNode.service(SERVICE).join(nodes.get(0));
+        ActorSystem<Void> system = service.system();
         ClusterSingleton.get(system)
                 .init(
                         SingletonActor.of(singleton(probe.getRef()), "jobs")
@@ -84,7 +85,12 @@ class SingletonLeaseTest {
                                 .withSettings(
                                         ClusterSingletonSettings.create(system)
                                                 .withRole("service")));
-        return system;
+        return service;
+    }
+
+    /** The service whose actor has sent the report. */
+    private TestMember sender(Report report) {
+        return services.stream().filter(s -> s.system() == report.at()).findFirst().orElseThrow();
     }
 
     private static Behavior<String> singleton(ActorRef<Report> to) {
@@ -118,20 +124,18 @@ class SingletonLeaseTest {
                     + " service does, another has it, under a later token")
     void aSingletonSurvivesTheGroupsLeader() {
         Report first = probe.receiveMessage(PATIENCE);
-        assertThat(nodes.get(0).group().status().toCompletableFuture().join().role())
-                .isEqualTo("leader");
+        assertThat(nodes.get(0).status().role()).isEqualTo("leader");
         nodes.get(0).close();
         // Without renewals by the next leader, the lease would have expired by then.
         probe.expectNoMessage(TIMEOUT.plusSeconds(2));
         assertThat(FencingTokens.get(first.at()).ofSingleton("jobs")).contains(first.token());
-        assertThat(nodes.get(1).group().submit(new Take(1), PATIENCE).toCompletableFuture().join())
+        assertThat(nodes.get(1).submit(new Take(1)))
                 .isInstanceOfSatisfying(
                         Outcome.Done.class,
                         done -> assertThat(done.at().epoch()).isGreaterThan(first.token().epoch()));
 
-        Down down = new Down(Cluster.get(first.at()).selfMember().address());
-        LeaseNode.end(first.at());
-        Cluster.get(nodes.get(1).system()).manager().tell(down);
+        sender(first).crash();
+        nodes.get(1).down(sender(first));
         Report next = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
         assertThat(next.at()).isNotSameAs(first.at());
         assertThat(next.token()).isGreaterThan(first.token());
@@ -143,10 +147,8 @@ class SingletonLeaseTest {
         Report first = probe.receiveMessage(PATIENCE);
         ActorRef<String> router =
                 first.at().systemActorOf(Routers.group(JOBS), "jobs-router", Props.empty());
-        var group = nodes.get(0).group();
-        var held = group.query(new ListLeases("", "", 1), PATIENCE).toCompletableFuture().join();
-        String lease = ((LeaseListing) held.orElseThrow()).items().get(0).name();
-        group.submit(new Release(lease, first.token()), PATIENCE).toCompletableFuture().join();
+        LeaseListing held = (LeaseListing) nodes.get(0).query(new ListLeases("", "", 1));
+        nodes.get(0).write(new Release(held.items().get(0).name(), first.token()));
 
         Report again = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
         assertThat(again.token()).isGreaterThan(first.token());

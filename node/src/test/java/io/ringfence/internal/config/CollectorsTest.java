@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.TestJvm;
 import io.ringfence.protocol.message.HeapLevel;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -34,16 +34,7 @@ class CollectorsTest {
 
     /** Returns the node's log. */
     private String fillAndEmpty(String options) throws IOException {
-        List<String> words =
-                new ArrayList<>(
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx128m",
-                                "-Dtest.log=INFO",
-                                "-XX:TieredStopAtLevel=1"));
-        words.addAll(List.of(options.split(" ", -1)));
-        words.addAll(List.of("-cp", System.getProperty("java.class.path"), getClass().getName()));
-        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+        Process process = TestJvm.of("-Xmx128m -Dtest.log=INFO " + options, getClass()).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
 
         assumeThat(output).doesNotContain("not supported", "Unrecognized VM option");

@@ -8,11 +8,12 @@ import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
-import io.ringfence.protocol.session.DecidingState.Decision;
 import io.ringfence.protocol.session.Sessions;
 import org.junit.jupiter.api.Test;
 
@@ -22,9 +23,11 @@ class LeaderDecisionsTest {
 
     private static DecidingState<String> state(String state) {
         return new DecidingState<>(
-                (now, command, version, format) -> Decision.refused("no", now),
+                (now, command, version, format) -> EncodedDecision.refused("no", now),
                 state,
                 Sessions.NONE,
+                0,
+                PendingEffects.NONE,
                 0);
     }
 

@@ -118,7 +118,7 @@ class BalanceActorTest {
                         0,
                         0,
                         none.transfer(),
-                        none.untold(),
+                        none.unreported(),
                         none.snapshotPins(),
                         none.voteHold(),
                         none.skipping(),

@@ -22,7 +22,6 @@ import io.ringfence.internal.replica.ReplicaFixture;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.replica.Event;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -110,10 +109,7 @@ class LeaderActorTest {
         // There is no rule for that.
         leader().tell(new LeaderMessage.Answered(null));
         assertThat(await(ServingState.Poisoned.class).cause()).contains("no rule of a leader");
-        node.system()
-                .getWhenTerminated()
-                .toCompletableFuture()
-                .get(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        node.awaitEnd();
         assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
     }
 

@@ -18,6 +18,7 @@ import io.ringfence.Counter;
 import io.ringfence.Disk;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.TestMember;
 import io.ringfence.TestNode;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -283,14 +284,7 @@ class LeaderManagerActorTest {
     }
 
     private static void await(Runnable assertion) {
-        kit.createTestProbe()
-                .awaitAssert(
-                        TestNode.TIMEOUT,
-                        Duration.ofMillis(10),
-                        () -> {
-                            assertion.run();
-                            return null;
-                        });
+        TestMember.await(kit.system(), assertion);
     }
 
     private record Clock(AtomicLong millis) implements Timers {

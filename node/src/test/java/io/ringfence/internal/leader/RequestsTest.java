@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
@@ -33,8 +32,7 @@ class RequestsTest {
     private final Requests requests =
             new Requests(
                     0,
-                    GroupMetrics.of(meterFactory, "g", Tags.of("group", "g", "replica", "r1"))
-                            .leader(),
+                    GroupMetrics.of(meterFactory.with("group", "g", "replica", "r1"), "g").leader(),
                     answers);
     private final TestInbox<RouterMessage> router = TestInbox.create();
 

@@ -2,10 +2,10 @@ package io.ringfence.internal.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxEvent;
@@ -19,12 +19,11 @@ class EffectsMetricsTest {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         MeterFactory meters = new MeterFactory();
         meters.addRegistry(registry);
-        GroupEffects effects =
-                new GroupEffects(meters, Tags.empty(), () -> 0, () -> EffectsLimits.NONE);
+        GroupEffects effects = new GroupEffects(meters, () -> 0, () -> EffectsLimits.NONE);
         effects.addHandler("handled");
         OutboxEvent event = new OutboxEvent(new EventId(EntryId.of(1, 1), 0), 0, Payload.EMPTY, 1);
         for (int i = 0; i <= EffectsLimits.OUTBOXES_MAX; i++) {
-            effects.applied(PendingEffects.NONE.with("o" + i, event));
+            effects.applied(Index.ZERO, PendingEffects.NONE.with("o" + i, event));
         }
         assertThat(registry.getMeters())
                 .map(meter -> meter.getId().getTag("outbox"))

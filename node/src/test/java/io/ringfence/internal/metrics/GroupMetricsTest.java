@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MockClock;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -186,8 +185,8 @@ class GroupMetricsTest {
     }
 
     private static GroupMetrics metrics(MeterFactory meters, PublishedState state) {
-        Tags tags = Tags.of("group", "g", "replica", "r1");
-        StateGauges.register(meters, tags, state);
-        return GroupMetrics.of(meters, "g", tags);
+        MeterFactory own = meters.with("group", "g", "replica", "r1");
+        StateGauges.register(own, state);
+        return GroupMetrics.of(own, "g");
     }
 }

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.TestNode;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Callbacks;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.protocol.EntryId;
@@ -42,7 +41,7 @@ class ClientCodecFailuresTest {
     }
 
     private CompletionStage<Outcome<Long>> submit() {
-        return requester.request(ClientRequest.Kind.COMMAND, "5", TestNode.TIMEOUT);
+        return requester.submit("5", TestNode.TIMEOUT);
     }
 
     private static Rejection rejection(CompletionStage<? extends Outcome<?>> outcome) {

@@ -28,16 +28,16 @@ final class MachineDriver<S, C, R> {
     private final Machine<S, C, R> machine;
     private final int format;
 
-    MachineDriver(StateMachine<S, C, R> rules, int format) {
-        this.machine = Machines.of(rules, BYTES_MAX);
+    MachineDriver(StateMachine<S, C, R> stateMachine, int format) {
+        this.machine = Machines.of(stateMachine, BYTES_MAX);
         this.format = format;
         machine.apply(next(new Content.VersionRaised(1, format)));
         machine.apply(
                 next(new Content.OpenSession(new SessionLimits(100, 1, 100, BYTES_MAX), false)));
     }
 
-    MachineDriver(EventSourced<S, C, ?, R> rules, int format) {
-        this(new EventSourcedMachine<>(rules), format);
+    MachineDriver(EventSourced<S, C, ?, R> stateMachine, int format) {
+        this(new EventSourcedMachine<>(stateMachine), format);
     }
 
     Machine<S, C, R> machine() {
@@ -65,7 +65,7 @@ final class MachineDriver<S, C, R> {
                                 () ->
                                         LeaderDecisions.of(
                                                         "counter",
-                                                        machine.rules(),
+                                                        machine.stateMachine(),
                                                         GroupEffects.none())
                                                 .fixedState())
                         .orElseThrow();

@@ -9,10 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.core.read.ListAppender;
+import io.ringfence.CapturedLog;
 import io.ringfence.Counter;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.MachineFormats;
@@ -41,7 +38,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Every call into a state machine, with everything that it can throw, and with null results. */
 class MachineFailuresTest {
@@ -365,14 +361,13 @@ class MachineFailuresTest {
 
     @Test
     void aProgrammingErrorIsRecognizableAndItsStackIsLoggedOnce() {
-        Logger logger =
-                (Logger) LoggerFactory.getLogger("io.ringfence.internal.context.MachineErrors");
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        logger.setLevel(Level.ERROR);
-        logger.setAdditive(false);
-        try {
+        Thread test = Thread.currentThread();
+        CapturedLog log =
+                new CapturedLog(
+                        "io.ringfence.internal.context.MachineErrors",
+                        Level.ERROR,
+                        () -> Thread.currentThread().equals(test));
+        try (log) {
             faults.throwIn("decide", new IllegalStateException("sold out"));
             assertThat(events.submit("5"))
                     .isEqualTo(new Outcome.Rejected<>(new Rejection.Failed("sold out")));
@@ -381,15 +376,9 @@ class MachineFailuresTest {
                 assertThat(failure(events.submit("5")))
                         .startsWith("state machine error: java.lang.NullPointerException: price");
             }
-        } finally {
-            logger.setLevel(null);
-            logger.setAdditive(true);
-            logger.detachAppender(log);
         }
-        assertThat(log.list)
-                .filteredOn(line -> line.getThreadName().equals(Thread.currentThread().getName()))
+        assertThat(log.lines())
                 .singleElement()
-                .extracting(line -> ThrowableProxyUtil.asString(line.getThrowableProxy()))
                 .asString()
                 .contains("NullPointerException: price is null", "at " + getClass().getName())
                 .hasSizeLessThan(50_000);

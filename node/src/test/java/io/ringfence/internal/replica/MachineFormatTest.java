@@ -141,7 +141,7 @@ class MachineFormatTest {
 
         Entry format = group.next(new Content.VersionRaised(1, CURRENT, true));
         group.machine().apply(format);
-        SpeculativeState.Decided decided =
+        SpeculativeState.Prepared decided =
                 leader.after(format).decide(group.command("\"bo\""), 1, CURRENT);
         assertThat(text(result(group.apply(replicated(decided.entry())))))
                 .matches(".*al.*zoe.*bo.*");

@@ -93,10 +93,10 @@ class MachineStepsTest {
 
     private Optional<Outcome<Payload>> append(Content content) {
         Entry entry = next(content);
-        return append(new SpeculativeState.Decided(entry, leader.after(entry)));
+        return append(new SpeculativeState.Prepared(entry, leader.after(entry)));
     }
 
-    private Optional<Outcome<Payload>> append(SpeculativeState.Decided decided) {
+    private Optional<Outcome<Payload>> append(SpeculativeState.Prepared decided) {
         leader = decided.after();
         log = log.append(List.of(decided.entry()));
         var outcome = machine.apply(decided.entry()).map(machine::outcome);

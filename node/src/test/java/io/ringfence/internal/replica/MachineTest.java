@@ -200,7 +200,7 @@ class MachineTest {
                 .isEqualTo(new Outcome.Done<>(Payload.utf8("20"), EntryId.of(1, 5)));
         assertThatThrownBy(() -> sum.apply(raised(6, 3)))
                 .hasMessageContaining(
-                        "the group uses version 3 of the state machine's rules, and this release"
+                        "the group uses version 3 of the state machine, and this release"
                                 + " knows up to version 2");
     }
 

@@ -9,11 +9,11 @@ final class Machines {
 
     private Machines() {}
 
-    static <S, C, R> Machine<S, C, R> of(StateMachine<S, C, R> rules, int replyBytesMax) {
+    static <S, C, R> Machine<S, C, R> of(StateMachine<S, C, R> stateMachine, int replyBytesMax) {
         return new Machine<>(
-                rules,
+                stateMachine,
                 replyBytesMax,
-                new ChangeHistory<>(rules.codec(), replyBytesMax, () -> KEPT_BYTES),
+                new ChangeHistory<>(stateMachine.codec(), replyBytesMax, () -> KEPT_BYTES),
                 LeaderDecisions.none());
     }
 }

@@ -55,8 +55,8 @@ class ReleasedReplayTest {
         replayAll(ReplayRecorder.GROUPS.get(format).machine());
     }
 
-    private <S, C, R> void replayAll(StateMachine<S, C, R> rules) {
-        Machine<S, C, R> empty = Machines.of(rules, BYTES_MAX);
+    private <S, C, R> void replayAll(StateMachine<S, C, R> stateMachine) {
+        Machine<S, C, R> empty = Machines.of(stateMachine, BYTES_MAX);
         replay(empty.reset(), snapshots);
         for (int i = 0; i < snapshots.size(); i++) {
             Snapshot from = snapshots.get(i);

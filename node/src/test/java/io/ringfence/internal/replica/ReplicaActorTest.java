@@ -244,7 +244,7 @@ class ReplicaActorTest {
         r1.kill();
         r1.disk().overwrite("ringfence|counter|r1", torn.stream().map(Messages::row).toList());
         List<String> warnings =
-                ReplicaFixture.warnings(
+                r1.warnings(
                         () -> {
                             r1.start();
                             assertThat(r1.view().state().commitIndex()).isEqualTo(Index.of(2));

@@ -7,11 +7,9 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.CapturedLog;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
 import io.ringfence.RingfenceConfig;
@@ -44,6 +42,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
@@ -53,7 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.slf4j.LoggerFactory;
+import java.util.function.BooleanSupplier;
 
 /** The actor of replica r1 of r1, r2, r3, with its own disk and test probes around it. */
 public final class ReplicaFixture implements AutoCloseable {
@@ -80,7 +79,7 @@ public final class ReplicaFixture implements AutoCloseable {
     ReplicaFixture(Ownership ownership) {
         this.ownership = ownership;
         Config config = config(disk);
-        kit = ActorTestKit.create("test", config);
+        kit = ActorTestKit.create(disk.name(), config);
         chunks = new MemoryChunks(config);
         leader = kit.createTestProbe(LeaderMessage.class);
         router = kit.createTestProbe(RouterMessage.class);
@@ -137,19 +136,13 @@ public final class ReplicaFixture implements AutoCloseable {
     }
 
     /** The warnings that the replica logs meanwhile, in order. */
-    static List<String> warnings(Runnable meanwhile) {
-        ListAppender<ILoggingEvent> warnings = new ListAppender<>();
-        Logger log = (Logger) LoggerFactory.getLogger(ReplicaActor.class);
-        warnings.start();
-        log.addAppender(warnings);
-        log.setLevel(Level.WARN);
-        try {
+    List<String> warnings(Runnable meanwhile) {
+        BooleanSupplier ours =
+                () -> Thread.currentThread().getName().startsWith(kit.system().name());
+        try (var log = new CapturedLog(ReplicaActor.class.getName(), Level.WARN, ours)) {
             meanwhile.run();
-        } finally {
-            log.detachAppender(warnings);
-            log.setLevel(null);
+            return log.lines();
         }
-        return warnings.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     TestProbe<LeaderMessage> leader() {
@@ -244,7 +237,8 @@ public final class ReplicaFixture implements AutoCloseable {
         leader.awaitAssert(() -> assertThat(MemoryChunks.tidied(disk.name())).isEqualTo(starts));
         ChunkStore store = chunks.open("counter", ReplicaId.of("r1"), ownership);
         SnapshotRecords records =
-                new SnapshotRecords(Sessions.NONE, new Counter().snapshots().encode(sum));
+                new SnapshotRecords(
+                        Sessions.NONE, PendingEffects.NONE, new Counter().snapshots().encode(sum));
         ChunkedSnapshot written = SnapshotWriter.write(store, at, records, Runnable::run).join();
         return new Snapshot(
                 new LogPosition(at, 1, 1, List.of()),

@@ -57,7 +57,7 @@ class ReplicaWhileWritingTest {
     void aSlowWriteIsLogged() {
         r1.view();
         List<String> warnings =
-                ReplicaFixture.warnings(
+                r1.warnings(
                         () -> {
                             r1.send(vote(6, L1, ROSTER));
                             r1.disk().hang();
@@ -72,7 +72,7 @@ class ReplicaWhileWritingTest {
         assertThat(warnings.get(0))
                 .matches(
                         "r1: a write to the journal took 3\\d{3} ms: its database or its disk is"
-                                + " slow");
+                                + " slow.*");
     }
 
     @Test

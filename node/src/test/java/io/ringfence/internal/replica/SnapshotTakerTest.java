@@ -16,6 +16,7 @@ import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.session.Sessions;
 import java.io.IOException;
@@ -91,7 +92,7 @@ class SnapshotTakerTest {
 
     private <T extends ReplicaMessage> T take(Throwing codec, Class<T> result) {
         LogPosition at = new LogPosition(EntryId.of(1, 1), 0, 0, List.of());
-        var content = new SnapshotContent<>((byte) 7, Sessions.NONE, codec, 0);
+        var content = new SnapshotContent<>((byte) 7, Sessions.NONE, PendingEffects.NONE, codec, 0);
         taker.take(new SnapshotTaker.Request(1, at, Digest.NONE, content));
         return replica.expectMessageClass(result, TestNode.TIMEOUT);
     }
@@ -159,7 +160,8 @@ class SnapshotTakerTest {
                         1,
                         at,
                         Digest.NONE,
-                        new SnapshotContent<>((byte) 7, Sessions.NONE, codec, 0)));
+                        new SnapshotContent<>(
+                                (byte) 7, Sessions.NONE, PendingEffects.NONE, codec, 0)));
         assertThat(started).isFalse();
         taker.release();
         assertThat(started).isTrue();

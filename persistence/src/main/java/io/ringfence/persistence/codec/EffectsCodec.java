@@ -10,10 +10,11 @@ import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
-import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
@@ -72,21 +73,54 @@ public final class EffectsCodec {
                 number(p.hasFailures(), p.getFailures(), "timer's failures"));
     }
 
+    /** A leader of an earlier build ignores a selection, and must then remove no event. */
     private static Proto.Acknowledgement record(Acknowledgement a) {
+        boolean selects = a.kind() != Acknowledgement.Kind.UP_TO;
+        EventId upTo = selects ? EventId.ZERO : a.upTo();
         Proto.Acknowledgement.Builder record =
                 Proto.Acknowledgement.newBuilder()
                         .setOutbox(a.outbox())
-                        .setEntry(proto(a.upTo().entry()))
-                        .setPosition(a.upTo().position());
+                        .setEntry(proto(upTo.entry()))
+                        .setPosition(upTo.position());
         if (a.written()) record.setWritten(true);
+        if (selects) {
+            record.getSelectionBuilder()
+                    .setKind(a.kind().name())
+                    .setEntry(proto(a.upTo().entry()))
+                    .setPosition(a.upTo().position())
+                    .setCause(record(a.cause()));
+        }
         return record.build();
     }
 
     private static Acknowledgement acknowledgement(Proto.Acknowledgement p) {
         require(p.hasOutbox() && p.hasPosition(), "acknowledgement");
         EntryId entry = entryId(p.hasEntry(), p.getEntry(), "acknowledged entry");
+        if (!p.hasSelection()) {
+            return new Acknowledgement(
+                    p.getOutbox(), new EventId(entry, p.getPosition()), p.getWritten());
+        }
+        Proto.Selection s = p.getSelection();
+        require(s.hasKind() && s.hasPosition(), "selection");
+        EventId event =
+                new EventId(entryId(s.hasEntry(), s.getEntry(), "selected entry"), s.getPosition());
         return new Acknowledgement(
-                p.getOutbox(), new EventId(entry, p.getPosition()), p.getWritten());
+                p.getOutbox(),
+                event,
+                false,
+                Acknowledgement.Kind.valueOf(s.getKind()),
+                cause(s.getCause()));
+    }
+
+    private static Proto.DeadLetterCause record(DeadLetter.Cause cause) {
+        return Proto.DeadLetterCause.newBuilder()
+                .setAttempts(cause.attempts())
+                .setError(cause.error())
+                .build();
+    }
+
+    private static DeadLetter.Cause cause(Proto.DeadLetterCause p) {
+        return new DeadLetter.Cause(p.getAttempts(), p.getError());
     }
 
     /** The payload of a request to the leader. */
@@ -134,7 +168,10 @@ public final class EffectsCodec {
 
     /** The snapshot records, as consecutive parts. Each record is encoded on demand. */
     public static List<Iterator<byte[]>> encode(PendingEffects pending) {
-        long events = pending.outboxes().values().stream().mapToLong(OutboxQueue::size).sum();
+        long events =
+                pending.outboxes().values().stream()
+                        .mapToLong(queue -> queue.size() + queue.deadLetters().size())
+                        .sum();
         Proto.EffectsTable.Builder table =
                 Proto.EffectsTable.newBuilder()
                         .setTimers(pending.timers().size())
@@ -146,24 +183,45 @@ public final class EffectsCodec {
         parts.add(pending.timers().stream().map(timer -> record(timer).toByteArray()).iterator());
         pending.outboxes()
                 .forEach(
-                        (name, queue) ->
-                                parts.add(
-                                        queue.events().stream()
-                                                .map(e -> record(name, e).toByteArray())
-                                                .iterator()));
+                        (name, queue) -> {
+                            parts.add(
+                                    queue.events().stream()
+                                            .map(e -> record(name, e).build().toByteArray())
+                                            .iterator());
+                            parts.add(
+                                    queue.deadLetters().stream()
+                                            .map(letter -> encode(name, letter))
+                                            .iterator());
+                        });
         return parts;
     }
 
-    private static Proto.OutboxEvent record(String outbox, OutboxEvent e) {
+    private static Proto.OutboxEvent.Builder record(String outbox, OutboxEvent e) {
         Proto.OutboxEvent.Builder record =
                 Proto.OutboxEvent.newBuilder()
                         .setOutbox(outbox)
                         .setEntry(proto(e.id().entry()))
                         .setPosition(e.id().position())
                         .setStampMillis(e.stampMillis())
-                        .setEvent(UnsafeByteOperations.unsafeWrap(e.event().buffer()));
+                        .setEvent(UnsafeByteOperations.unsafeWrap(e.event().buffer()))
+                        .addAllMetadata(e.metadata().pairs());
         if (e.origin() != 0) record.setOrigin(e.origin());
-        return record.build();
+        if (!e.firstId().equals(e.id())) {
+            record.getFirstBuilder()
+                    .setEntry(proto(e.firstId().entry()))
+                    .setPosition(e.firstId().position())
+                    .setStampMillis(e.firstStampMillis());
+        }
+        return record;
+    }
+
+    private static byte[] encode(String outbox, DeadLetter letter) {
+        Proto.OutboxEvent.Builder record = record(outbox, letter.event());
+        record.getDeathBuilder()
+                .setEntry(proto(letter.entry()))
+                .setStampMillis(letter.stampMillis())
+                .setCause(record(letter.cause()));
+        return record.build().toByteArray();
     }
 
     /** Consumes exactly the records that {@link #encode(PendingEffects)} produced. */
@@ -201,18 +259,43 @@ public final class EffectsCodec {
                             Proto.OutboxEvent.parser(),
                             records.next(),
                             0,
-                            p -> before.with(p.getOutbox(), event(p)));
+                            p ->
+                                    p.hasDeath()
+                                            ? before.with(p.getOutbox(), deadLetter(p))
+                                            : before.with(p.getOutbox(), event(p)));
         }
         return pending;
     }
 
     private static OutboxEvent event(Proto.OutboxEvent p) {
         require(p.hasOutbox() && p.hasPosition() && p.hasEvent(), "event of an outbox");
+        EventId id =
+                new EventId(entryId(p.hasEntry(), p.getEntry(), "event's entry"), p.getPosition());
+        long stampMillis = number(p.hasStampMillis(), p.getStampMillis(), "event's time");
+        Payload event = Payload.wrap(p.getEvent().toByteArray());
+        Metadata metadata = Metadata.ofPairs(p.getMetadataList());
+        if (!p.hasFirst()) return new OutboxEvent(id, stampMillis, event, p.getOrigin(), metadata);
+        Proto.FirstPlace first = p.getFirst();
+        require(first.hasPosition(), "event's first position");
         return new OutboxEvent(
-                new EventId(entryId(p.hasEntry(), p.getEntry(), "event's entry"), p.getPosition()),
-                number(p.hasStampMillis(), p.getStampMillis(), "event's time"),
-                Payload.wrap(p.getEvent().toByteArray()),
-                p.getOrigin());
+                id,
+                stampMillis,
+                event,
+                p.getOrigin(),
+                metadata,
+                new EventId(
+                        entryId(first.hasEntry(), first.getEntry(), "event's first entry"),
+                        first.getPosition()),
+                number(first.hasStampMillis(), first.getStampMillis(), "event's first time"));
+    }
+
+    private static DeadLetter deadLetter(Proto.OutboxEvent p) {
+        Proto.Death death = p.getDeath();
+        return new DeadLetter(
+                event(p),
+                entryId(death.hasEntry(), death.getEntry(), "dead letter's entry"),
+                number(death.hasStampMillis(), death.getStampMillis(), "dead letter's time"),
+                cause(death.getCause()));
     }
 
     /**

@@ -4,20 +4,19 @@ import static io.ringfence.persistence.codec.ValueCodec.dataFormat;
 import static io.ringfence.persistence.codec.ValueCodec.entryId;
 import static io.ringfence.persistence.codec.ValueCodec.incarnation;
 import static io.ringfence.persistence.codec.ValueCodec.index;
+import static io.ringfence.persistence.codec.ValueCodec.machineVersion;
 import static io.ringfence.persistence.codec.ValueCodec.number;
 import static io.ringfence.persistence.codec.ValueCodec.proto;
 import static io.ringfence.persistence.codec.ValueCodec.replica;
-import static io.ringfence.persistence.codec.ValueCodec.rules;
 import static io.ringfence.persistence.codec.ValueCodec.term;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.ringfence.api.internal.wire.FieldReader;
-import io.ringfence.api.internal.wire.FieldWriter;
 import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.EntryFormat;
@@ -55,31 +54,9 @@ public final class EntryCodec {
 
     /** Takes ownership of {@code bytes}: the entry keeps them, and its payload is a slice. */
     public static Entry decode(byte[] bytes) {
-        Entry plain = plainCommand(bytes);
+        Entry plain = PlainEntries.decode(bytes, ENTRIES);
         if (plain != null) return plain;
         return RecordDecoder.decode(FORMAT, Proto.Entry.parser(), bytes, 0, p -> value(p, bytes));
-    }
-
-    /** Null unless the entry is a command without a session, and has no other field (ADR 0055). */
-    private static Entry plainCommand(byte[] bytes) {
-        FieldReader in = new FieldReader(bytes);
-        long epoch = in.fixed(Proto.Entry.EPOCH_FIELD_NUMBER);
-        long index = in.fixed(Proto.Entry.INDEX_FIELD_NUMBER);
-        long stamp = in.fixed(Proto.Entry.STAMP_MILLIS_FIELD_NUMBER);
-        Payload command = in.bytes(Proto.Entry.COMMAND_FIELD_NUMBER);
-        in.expect(isInRange(epoch) && isInRange(index) && isInRange(stamp));
-        return in.matched()
-                ? Entry.decoded(
-                        EntryId.of(epoch, index),
-                        stamp,
-                        new Content.Command(command),
-                        ENTRIES,
-                        bytes)
-                : null;
-    }
-
-    private static boolean isInRange(long number) {
-        return number > 0 && number < Long.MAX_VALUE;
     }
 
     public static List<ByteString> encodeAll(List<Entry> entries) {
@@ -113,16 +90,8 @@ public final class EntryCodec {
     }
 
     private static byte[] serialize(Entry entry) {
-        if (entry.content() instanceof Content.Command c && c.session().isEmpty()) {
-            return new FieldWriter(
-                            3 * FieldWriter.FIXED_BYTES
-                                    + FieldWriter.delimitedBytes(c.payload().size()))
-                    .fixed(Proto.Entry.EPOCH_FIELD_NUMBER, entry.epoch().value())
-                    .fixed(Proto.Entry.INDEX_FIELD_NUMBER, entry.index().value())
-                    .fixed(Proto.Entry.STAMP_MILLIS_FIELD_NUMBER, entry.stampMillis())
-                    .bytes(Proto.Entry.COMMAND_FIELD_NUMBER, c.payload())
-                    .toByteArray();
-        }
+        byte[] plain = PlainEntries.encode(entry);
+        if (plain != null) return plain;
         Proto.Entry.Builder record =
                 Proto.Entry.newBuilder()
                         .setEpoch(entry.epoch().value())
@@ -136,6 +105,10 @@ public final class EntryCodec {
             return record.setNoOp(Proto.NoOp.getDefaultInstance());
         }
         if (content instanceof Content.Command c) {
+            record.addAllMetadata(c.metadata().pairs());
+            if (c.session().isEmpty()) {
+                return record.setCommand(UnsafeByteOperations.unsafeWrap(c.payload().buffer()));
+            }
             return record.setSessionCommand(
                     SessionCodec.record(c.payload(), c.session().orElseThrow()));
         }
@@ -165,6 +138,7 @@ public final class EntryCodec {
             return record.setMembersChanged(MembersCodec.record(c.members()));
         }
         if (content instanceof Content.Decided c) {
+            record.addAllMetadata(c.metadata().pairs()).setCommandType(c.commandType());
             if (c.effects().isEmpty()) return record.setDecided(decided(c));
             return record.setDecidedWithEffects(
                     Proto.DecidedWithEffects.newBuilder()
@@ -172,10 +146,10 @@ public final class EntryCodec {
                             .setEffects(EffectsCodec.record(c.effects())));
         }
         if (content instanceof Content.VersionRaised c) {
-            if (c.format() == 0) return record.setVersionRaised(rules(c.version()));
+            if (c.format() == 0) return record.setVersionRaised(machineVersion(c.version()));
             return record.setFormatRaised(
                     Proto.FormatRaised.newBuilder()
-                            .setVersion(rules(c.version()))
+                            .setVersion(machineVersion(c.version()))
                             .setFormat(dataFormat(c.format()))
                             .setReorders(c.reorders()));
         }
@@ -194,7 +168,7 @@ public final class EntryCodec {
         return record.build();
     }
 
-    private static Content decided(Proto.Decided p, EntryEffects effects) {
+    private static Content decided(Proto.Entry entry, Proto.Decided p, EntryEffects effects) {
         return new Content.Decided(
                 p.getEventsList().stream().map(ArraySlice::of).toList(),
                 ArraySlice.of(p.getReply()),
@@ -202,7 +176,13 @@ public final class EntryCodec {
                 p.hasSession()
                         ? Optional.of(SessionCodec.session(p.getSession()))
                         : Optional.empty(),
-                effects);
+                effects,
+                metadata(entry),
+                entry.getCommandType());
+    }
+
+    private static Metadata metadata(Proto.Entry p) {
+        return Metadata.ofPairs(p.getMetadataList());
     }
 
     private static Entry value(Proto.Entry p, byte[] bytes) {
@@ -217,14 +197,16 @@ public final class EntryCodec {
     private static Content content(Proto.Entry p) {
         return switch (p.getContentCase()) {
             case NO_OP -> new Content.NoOp();
-            case COMMAND -> new Content.Command(ArraySlice.of(p.getCommand()));
+            case COMMAND ->
+                    new Content.Command(
+                            ArraySlice.of(p.getCommand()), Optional.empty(), metadata(p));
             case READMITTED -> {
                 Proto.Readmitted r = p.getReadmitted();
                 yield new Content.Readmitted(
                         replica(r.hasReplica(), r.getReplica(), "readmitted replica"),
                         incarnation(r.hasIncarnation(), r.getIncarnation(), "incarnation"));
             }
-            case SESSION_COMMAND -> SessionCodec.command(p.getSessionCommand());
+            case SESSION_COMMAND -> SessionCodec.command(p.getSessionCommand(), metadata(p));
             case OPEN_SESSION -> {
                 Proto.OpenSession o = p.getOpenSession();
                 yield new Content.OpenSession(
@@ -242,16 +224,17 @@ public final class EntryCodec {
                 Proto.ClockStep s = p.getClockStep();
                 yield new Content.ClockStep(number(s.hasMillis(), s.getMillis(), "clock step"));
             }
-            case DECIDED -> decided(p.getDecided(), EntryEffects.NONE);
+            case DECIDED -> decided(p, p.getDecided(), EntryEffects.NONE);
             case DECIDED_WITH_EFFECTS -> {
                 Proto.DecidedWithEffects d = p.getDecidedWithEffects();
-                yield decided(d.getDecided(), EffectsCodec.effects(d.getEffects()));
+                yield decided(p, d.getDecided(), EffectsCodec.effects(d.getEffects()));
             }
-            case VERSION_RAISED -> new Content.VersionRaised(rules(true, p.getVersionRaised()));
+            case VERSION_RAISED ->
+                    new Content.VersionRaised(machineVersion(true, p.getVersionRaised()));
             case FORMAT_RAISED -> {
                 Proto.FormatRaised f = p.getFormatRaised();
                 yield new Content.VersionRaised(
-                        rules(true, f.getVersion()),
+                        machineVersion(true, f.getVersion()),
                         dataFormat(true, f.getFormat()),
                         f.getReorders());
             }

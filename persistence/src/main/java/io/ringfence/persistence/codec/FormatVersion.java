@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class FormatVersion {
     private static final int FIRST = 1;
     private static final int OF_MEMBERS = 2;
-    private static final int OF_RULES = 3;
+    private static final int OF_MACHINE_VERSIONS = 3;
     private static final int OF_DATA_FORMAT = 4;
 
     /** The lowest version of a checkpoint. No event or message has it. */
@@ -68,7 +68,9 @@ public final class FormatVersion {
     private static int of(LogPosition position) {
         if (position.stepsMillis() > 0) return OF_STEPS;
         if (position.format() > 0) return OF_DATA_FORMAT;
-        return position.version() > 0 ? OF_RULES : ofMembers(position.members().isPresent());
+        return position.version() > 0
+                ? OF_MACHINE_VERSIONS
+                : ofMembers(position.members().isPresent());
     }
 
     private static int ofMembers(boolean named) {

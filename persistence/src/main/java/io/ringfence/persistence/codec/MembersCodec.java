@@ -1,20 +1,18 @@
 package io.ringfence.persistence.codec;
 
 import static io.ringfence.persistence.codec.ValueCodec.entryId;
-import static io.ringfence.persistence.codec.ValueCodec.incarnation;
 import static io.ringfence.persistence.codec.ValueCodec.proto;
 import static io.ringfence.persistence.codec.ValueCodec.replica;
 import static io.ringfence.persistence.codec.ValueCodec.require;
 import static io.ringfence.persistence.codec.ValueCodec.voter;
+import static io.ringfence.persistence.codec.ValueCodec.voters;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.persistence.proto.Proto;
-import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Members.Aim;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -64,20 +62,6 @@ public final class MembersCodec {
                     new Aim(each.getVotes(), inPlaceOf));
         }
         return new Members(voters(p.getVotersList()), voters(p.getBeforeList()), learners);
-    }
-
-    private static SortedMap<ReplicaId, Incarnation> voters(List<Proto.Founding.Voter> all) {
-        SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
-        for (Proto.Founding.Voter each : all) {
-            ReplicaId replica = replica(each.hasReplica(), each.getReplica(), "voter");
-            Incarnation as =
-                    incarnation(
-                            each.hasIncarnation(), each.getIncarnation(), "voter's incarnation");
-            if (voters.put(replica, as) != null) {
-                throw new IllegalArgumentException(replica + " is named twice");
-            }
-        }
-        return voters;
     }
 
     static Proto.NamedMembers record(NamedMembers named) {

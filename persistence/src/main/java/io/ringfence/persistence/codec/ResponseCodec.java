@@ -7,12 +7,12 @@ import static io.ringfence.persistence.codec.ValueCodec.founding;
 import static io.ringfence.persistence.codec.ValueCodec.group;
 import static io.ringfence.persistence.codec.ValueCodec.index;
 import static io.ringfence.persistence.codec.ValueCodec.leader;
+import static io.ringfence.persistence.codec.ValueCodec.machineVersion;
 import static io.ringfence.persistence.codec.ValueCodec.number;
 import static io.ringfence.persistence.codec.ValueCodec.optional;
 import static io.ringfence.persistence.codec.ValueCodec.proto;
 import static io.ringfence.persistence.codec.ValueCodec.replica;
 import static io.ringfence.persistence.codec.ValueCodec.round;
-import static io.ringfence.persistence.codec.ValueCodec.rules;
 import static io.ringfence.persistence.codec.ValueCodec.standing;
 import static io.ringfence.persistence.codec.ValueCodec.stream;
 import static io.ringfence.persistence.codec.ValueCodec.term;
@@ -61,7 +61,7 @@ final class ResponseCodec {
         } else if (response instanceof Response.FoundAccepted m) {
             record.getFoundAcceptedBuilder().setGroup(proto(m.group()));
             if (m.version() > 0) {
-                record.getFoundAcceptedBuilder().setVersion(rules(m.version()));
+                record.getFoundAcceptedBuilder().setVersion(machineVersion(m.version()));
             }
             if (m.format() > 0) record.getFoundAcceptedBuilder().setFormat(dataFormat(m.format()));
         } else {
@@ -84,7 +84,7 @@ final class ResponseCodec {
                     .setCommitIndex(m.commitIndex().value())
                     .setReader(m.program().reader());
             int version = m.program().version();
-            if (version > 0) record.getStreamOpenedBuilder().setVersion(rules(version));
+            if (version > 0) record.getStreamOpenedBuilder().setVersion(machineVersion(version));
             int format = m.program().format();
             if (format > 0) record.getStreamOpenedBuilder().setFormat(dataFormat(format));
         } else if (response instanceof Response.StreamUnknown m) {
@@ -288,7 +288,7 @@ final class ResponseCodec {
                     term,
                     leader,
                     group(p.hasGroup(), p.getGroup()),
-                    rules(p.hasVersion(), p.getVersion()),
+                    machineVersion(p.hasVersion(), p.getVersion()),
                     dataFormat(p.hasFormat(), p.getFormat()));
         }
 
@@ -320,7 +320,7 @@ final class ResponseCodec {
                     index(p.hasCommitIndex(), p.getCommitIndex(), "commit index"),
                     new Program(
                             p.getReader(),
-                            rules(p.hasVersion(), p.getVersion()),
+                            machineVersion(p.hasVersion(), p.getVersion()),
                             dataFormat(p.hasFormat(), p.getFormat())));
         }
 

@@ -10,6 +10,7 @@ import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Session;
@@ -54,7 +55,7 @@ public final class SessionCodec {
                         "command's acknowledgement"));
     }
 
-    static Content command(Proto.SessionCommand p) {
+    static Content command(Proto.SessionCommand p, Metadata metadata) {
         require(p.hasPayload(), "command");
         InSession session =
                 new InSession(
@@ -64,7 +65,7 @@ public final class SessionCodec {
                                 p.hasAcknowledgedBelow(),
                                 p.getAcknowledgedBelow(),
                                 "command's acknowledgement"));
-        return new Content.Command(ArraySlice.of(p.getPayload()), Optional.of(session));
+        return new Content.Command(ArraySlice.of(p.getPayload()), Optional.of(session), metadata);
     }
 
     static Proto.SessionLimits record(SessionLimits limits) {

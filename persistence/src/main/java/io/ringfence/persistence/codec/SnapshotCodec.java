@@ -4,12 +4,12 @@ import static io.ringfence.persistence.codec.ValueCodec.dataFormat;
 import static io.ringfence.persistence.codec.ValueCodec.entryId;
 import static io.ringfence.persistence.codec.ValueCodec.incarnation;
 import static io.ringfence.persistence.codec.ValueCodec.index;
+import static io.ringfence.persistence.codec.ValueCodec.machineVersion;
 import static io.ringfence.persistence.codec.ValueCodec.number;
 import static io.ringfence.persistence.codec.ValueCodec.optional;
 import static io.ringfence.persistence.codec.ValueCodec.proto;
 import static io.ringfence.persistence.codec.ValueCodec.replica;
 import static io.ringfence.persistence.codec.ValueCodec.require;
-import static io.ringfence.persistence.codec.ValueCodec.rules;
 
 import com.google.protobuf.ByteString;
 import io.ringfence.persistence.proto.Proto;
@@ -31,7 +31,7 @@ final class SnapshotCodec {
                         .setId(proto(position.id()))
                         .setStampMillis(position.stampMillis())
                         .setTotalBytes(position.totalBytes());
-        if (position.version() > 0) record.setVersion(rules(position.version()));
+        if (position.version() > 0) record.setVersion(machineVersion(position.version()));
         if (position.format() > 0) record.setFormat(dataFormat(position.format()));
         if (position.stepsMillis() > 0) record.getStepsBuilder().setMillis(position.stepsMillis());
         for (Readmission each : position.readmissions()) record.addReadmissions(record(each));
@@ -50,7 +50,7 @@ final class SnapshotCodec {
                 number(p.hasTotalBytes(), p.getTotalBytes(), field + "'s total size"),
                 p.getReadmissionsList().stream().map(SnapshotCodec::readmission).toList(),
                 optional(p.hasMembers(), p.getMembers(), MembersCodec::named),
-                rules(p.hasVersion(), p.getVersion()),
+                machineVersion(p.hasVersion(), p.getVersion()),
                 p.getGapsList().stream().map(SnapshotCodec::gap).toList(),
                 dataFormat(p.hasFormat(), p.getFormat()),
                 p.hasSteps() ? stepsMillis(p.getSteps()) : 0);

@@ -1,6 +1,7 @@
 package io.ringfence.persistence.codec;
 
 import io.ringfence.api.internal.proto.CommonProto;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.persistence.CorruptRecord;
 import io.ringfence.persistence.proto.Proto;
 import io.ringfence.protocol.Boundary;
@@ -16,6 +17,7 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,10 +33,7 @@ public final class ValueCodec {
     private ValueCodec() {}
 
     public static CommonProto.EntryId proto(EntryId id) {
-        return CommonProto.EntryId.newBuilder()
-                .setEpoch(id.epoch().value())
-                .setIndex(id.index().value())
-                .build();
+        return ProtoValues.record(id);
     }
 
     public static EntryId entryId(boolean present, CommonProto.EntryId id, String field) {
@@ -97,17 +96,23 @@ public final class ValueCodec {
                 .build();
     }
 
-    public static Founding founding(boolean present, Proto.Founding founding) {
-        require(present, "founding");
+    static SortedMap<ReplicaId, Incarnation> voters(List<Proto.Founding.Voter> all) {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
-        for (Proto.Founding.Voter v : founding.getVotersList()) {
-            ReplicaId replica = replica(v.hasReplica(), v.getReplica(), "voter");
+        for (Proto.Founding.Voter each : all) {
+            ReplicaId replica = replica(each.hasReplica(), each.getReplica(), "voter");
             Incarnation as =
-                    incarnation(v.hasIncarnation(), v.getIncarnation(), "voter's incarnation");
+                    incarnation(
+                            each.hasIncarnation(), each.getIncarnation(), "voter's incarnation");
             if (voters.put(replica, as) != null) {
-                throw new IllegalArgumentException("the founding names " + replica + " twice");
+                throw new IllegalArgumentException(replica + " is named twice");
             }
         }
+        return voters;
+    }
+
+    public static Founding founding(boolean present, Proto.Founding founding) {
+        require(present, "founding");
+        SortedMap<ReplicaId, Incarnation> voters = voters(founding.getVotersList());
         return new Founding(
                 group(founding.hasGroup(), founding.getGroup()),
                 term(founding.hasTerm(), founding.getTerm(), "founding's term"),
@@ -150,14 +155,14 @@ public final class ValueCodec {
     }
 
     /** A state machine version, at least 1. */
-    static Proto.RulesVersion rules(int version) {
-        return Proto.RulesVersion.newBuilder().setVersion(version).build();
+    static Proto.MachineVersion machineVersion(int version) {
+        return Proto.MachineVersion.newBuilder().setVersion(version).build();
     }
 
     /** Returns 0 if the field is absent. */
-    static int rules(boolean present, Proto.RulesVersion rules) {
+    static int machineVersion(boolean present, Proto.MachineVersion record) {
         if (!present) return 0;
-        int version = number(rules.hasVersion(), rules.getVersion(), "state machine version");
+        int version = number(record.hasVersion(), record.getVersion(), "state machine version");
         if (version > 0) return version;
         throw new IllegalArgumentException("the state machine version is out of range: " + version);
     }

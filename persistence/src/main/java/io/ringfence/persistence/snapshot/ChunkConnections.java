@@ -1,6 +1,7 @@
 package io.ringfence.persistence.snapshot;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.Database;
 import java.sql.Connection;
@@ -37,7 +38,6 @@ public final class ChunkConnections implements AutoCloseable {
         this.database = database;
         this.settings = settings;
         this.pool = settings.pool(database);
-        AtomicInteger count = new AtomicInteger();
         this.threads =
                 new ThreadPoolExecutor(
                         settings.connections(),
@@ -45,12 +45,7 @@ public final class ChunkConnections implements AutoCloseable {
                         1,
                         TimeUnit.MINUTES,
                         new ArrayBlockingQueue<>(settings.waitingMax()),
-                        work -> {
-                            Thread thread =
-                                    new Thread(work, "ringfence-chunks-" + count.incrementAndGet());
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+                        new DaemonThreads("ringfence-chunks"));
         this.threads.allowCoreThreadTimeOut(true);
     }
 

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Unwraps the failures of completion stages. */
-final class Futures {
+public final class Futures {
     private Futures() {}
 
     /** Mirrors {@code other}, but fails with the unwrapped cause. */
@@ -18,8 +18,8 @@ final class Futures {
         return plain;
     }
 
-    static Throwable cause(Throwable failure) {
+    public static Throwable cause(Throwable failure) {
         boolean wrapped = failure instanceof CompletionException && failure.getCause() != null;
-        return wrapped ? failure.getCause() : failure;
+        return wrapped ? cause(failure.getCause()) : failure;
     }
 }

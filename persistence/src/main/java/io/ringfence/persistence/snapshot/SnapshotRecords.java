@@ -16,11 +16,6 @@ import java.util.NoSuchElementException;
  * @param state the state's records, encoded on demand. Equal states must give equal records
  */
 public record SnapshotRecords(Sessions sessions, PendingEffects effects, Iterator<byte[]> state) {
-    /** Without timers, and with empty outboxes. */
-    public SnapshotRecords(Sessions sessions, Iterator<byte[]> state) {
-        this(sessions, PendingEffects.NONE, state);
-    }
-
     /** The header of the earliest format version that can express this snapshot. */
     String header() {
         if (!effects.isEmpty()) return RecordStream.HEADER_WITH_EFFECTS;

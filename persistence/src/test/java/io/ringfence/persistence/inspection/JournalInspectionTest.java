@@ -242,24 +242,17 @@ class JournalInspectionTest {
             assertThatThrownBy(() -> JournalInspection.ofDirectory(path, ConfigFactory.load()))
                     .isInstanceOf(StartupException.class)
                     .hasMessageContainingAll(path.toString(), "in use by this very process");
-            server.stop();
         }
+        JournalInspection.ofDirectory(path, ConfigFactory.load()).close();
+        assertThat(EmbeddedPostgres.stopLeftover(path))
+                .as("a server that was left running")
+                .isPresent();
         try (JournalInspection inspection =
                 JournalInspection.ofDirectory(path, ConfigFactory.load())) {
             assertThat(inspection.persistenceIds()).containsExactly(ID);
         }
         assertThat(EmbeddedPostgres.stopLeftover(path)).isEmpty();
         DataDirectory.open(path, "g", ReplicaId.of("r1")).close();
-    }
-
-    @Test
-    void aServerThatAKilledNodeLeftBehindIsLeftRunning() throws Exception {
-        Path path = temporary.resolve("r1");
-        try (DataDirectory directory = DataDirectory.open(path, "g", ReplicaId.of("r1"))) {
-            Schema.prepare(EmbeddedPostgres.start(directory).database());
-        }
-        JournalInspection.ofDirectory(path, ConfigFactory.load()).close();
-        assertThat(EmbeddedPostgres.stopLeftover(path)).isPresent();
     }
 
     @Test

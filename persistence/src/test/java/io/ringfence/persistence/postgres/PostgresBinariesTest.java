@@ -57,17 +57,14 @@ class PostgresBinariesTest {
         }
     }
 
+    /** A temp file cleaner deletes single files, and a power loss leaves empty ones. */
     @Test
-    void completeBinariesAreNotUnpackedAgain() throws Exception {
+    void completeBinariesStayAndEachKindOfDamageIsNoticed() throws Exception {
         Path list = home.resolve("ringfence.files");
         Object written = Files.getAttribute(list, "unix:ino");
         unpackAgain();
         assertThat(Files.getAttribute(list, "unix:ino")).isEqualTo(written);
-    }
 
-    /** A temp file cleaner deletes single files, and a power loss leaves empty ones. */
-    @Test
-    void eachKindOfDamageIsNoticed() throws Exception {
         Path aside = temporary.resolve("aside");
         for (Path file : List.of(home.resolve("bin/initdb"), aLink(), aLibrary())) {
             Files.move(file, aside);

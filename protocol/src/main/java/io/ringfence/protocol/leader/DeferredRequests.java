@@ -5,18 +5,28 @@ import java.util.List;
 import org.pcollections.TreePMap;
 
 /**
- * The requests that wait until the timers that are due have fired, in the order of their arrival.
- * They are served in rounds. A round has one time: it fires the timers that are due by then, and
- * then decides on the requests that had arrived when it started. So no decision sees an overdue
- * timer, and no timer can starve a request.
+ * The requests that wait until the timers that are due have fired, or until the leader's turn, in
+ * the order of their arrival. They are served in rounds. A round has one time: it fires the timers
+ * that are due by then, and then decides on the requests that had arrived when it started. So no
+ * decision sees an overdue timer, and no timer can starve a request.
  *
  * @param all the requests, keyed by an increasing sequence number
  * @param roundEnd the number of the last request of the current round
  * @param roundMillis the replicated time of the current round
+ * @param heldUntilMillis no round starts before this time, on the monotonic clock
  */
 public record DeferredRequests(
-        TreePMap<Long, Request> all, long bytes, long roundEnd, long roundMillis) {
-    static final DeferredRequests NONE = new DeferredRequests(TreePMap.empty(), 0, 0, 0);
+        TreePMap<Long, Request> all,
+        long bytes,
+        long roundEnd,
+        long roundMillis,
+        long heldUntilMillis) {
+    /** The longest time for which a leader holds a request. */
+    public static final long HELD_MILLIS_MAX = 250;
+
+    private static final long NOT_HELD = Long.MIN_VALUE;
+
+    static final DeferredRequests NONE = new DeferredRequests(TreePMap.empty(), 0, 0, 0, NOT_HELD);
 
     /** A command, or an acknowledgement with a command. */
     public record Request(long number, Message message, int bytes) {}
@@ -25,17 +35,33 @@ public record DeferredRequests(
         return all.isEmpty();
     }
 
+    boolean isHeld(long nowMillis) {
+        return nowMillis < heldUntilMillis;
+    }
+
+    DeferredRequests heldUntil(long millis) {
+        return new DeferredRequests(all, bytes, roundEnd, roundMillis, millis);
+    }
+
+    DeferredRequests released() {
+        return heldUntil(NOT_HELD);
+    }
+
     DeferredRequests plus(Request request) {
         long key = isEmpty() ? roundEnd + 1 : all.lastKey() + 1;
         return new DeferredRequests(
-                all.plus(key, request), bytes + request.bytes(), roundEnd, roundMillis);
+                all.plus(key, request),
+                bytes + request.bytes(),
+                roundEnd,
+                roundMillis,
+                heldUntilMillis);
     }
 
     /** Starts the next round at that time, if the current one is over. */
     DeferredRequests inRound(long nowMillis) {
         return all.firstKey() <= roundEnd
                 ? this
-                : new DeferredRequests(all, bytes, all.lastKey(), nowMillis);
+                : new DeferredRequests(all, bytes, all.lastKey(), nowMillis, heldUntilMillis);
     }
 
     Request first() {
@@ -44,7 +70,11 @@ public record DeferredRequests(
 
     DeferredRequests withoutFirst() {
         return new DeferredRequests(
-                all.minusFirstEntry(), bytes - first().bytes(), roundEnd, roundMillis);
+                all.minusFirstEntry(),
+                bytes - first().bytes(),
+                roundEnd,
+                roundMillis,
+                heldUntilMillis);
     }
 
     /** The request ids that the leader's actor assigned. */

@@ -5,13 +5,17 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local.Propose;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Acknowledged;
 import java.util.Optional;
@@ -22,12 +26,14 @@ final class LeaderCommands {
     /** Limits the timers and deferred requests per step, so that the leader stays responsive. */
     private static final int STEP_ENTRIES_MAX = 256;
 
+    private final SafetyRules rules;
     private final LeaderAdmission admission;
     private final LeaderEntries entries;
     private final LeaderGrowth growth;
 
-    LeaderCommands(LeaderAdmission admission, LeaderEntries entries, LeaderGrowth growth) {
-        this.growth = growth;
+    LeaderCommands(SafetyRules rules, LeaderAdmission admission, LeaderEntries entries) {
+        this.rules = rules;
+        this.growth = new LeaderGrowth(rules);
         this.admission = admission;
         this.entries = entries;
     }
@@ -41,11 +47,31 @@ final class LeaderCommands {
         else if (admission.admits(step, m.request(), 0)) acknowledge(step, m, now(step));
     }
 
+    void onHold(LeaderStep step) {
+        if (step.state().phase() != LeaderPhase.SERVING) return;
+        Replication r = step.replication();
+        if (!rules.mayHold(!r.deferred().isEmpty())) return;
+        step.become(r.with(r.deferred().heldUntil(step.now() + DeferredRequests.HELD_MILLIS_MAX)));
+    }
+
+    void onRelease(LeaderStep step) {
+        step.state().replication().ifPresent(r -> step.become(r.with(r.deferred().released())));
+    }
+
+    /** See {@link LeaderRules#holdsRequests}. */
+    static boolean holdsRequests(LeaderState s) {
+        DeferredRequests deferred =
+                s.replication().map(Replication::deferred).orElse(DeferredRequests.NONE);
+        return !deferred.isEmpty() && deferred.isHeld(s.clock().nowMillis());
+    }
+
     private void submit(LeaderStep step, long request, Message message, int bytes) {
         if (!admission.admits(step, request, bytes)) return;
         DeferredRequests deferred = step.replication().deferred();
         long now = now(step);
-        if (deferred.isEmpty() && nextTimerMillis(step.replication()) > now) {
+        if (deferred.isEmpty()
+                && !deferred.isHeld(step.now())
+                && nextTimerMillis(step.replication()) > now) {
             decide(step, message, now);
         } else if (deferred.all().size() >= step.settings().pendingEntriesMax()
                 || deferred.bytes() + bytes > step.settings().pendingBytesMax()) {
@@ -64,7 +90,7 @@ final class LeaderCommands {
     /** Runs at the end of each step. Timers fire after a tick, and while requests are deferred. */
     void proceed(LeaderStep step, boolean ticked) {
         if (step.state().phase() != LeaderPhase.SERVING) return;
-        if (!ticked && step.replication().deferred().isEmpty()) return;
+        if (!ticked && !isReady(step.replication().deferred(), step.now())) return;
         if (admission.isLeaving(step)) {
             step.rejectDeferred(LeaderAdmission.leaving(step));
             return;
@@ -76,12 +102,17 @@ final class LeaderCommands {
         LeaderLogLimit.rejection(step, 0).ifPresent(step::rejectDeferred);
     }
 
+    private static boolean isReady(DeferredRequests deferred, long nowMillis) {
+        return !deferred.isEmpty() && !deferred.isHeld(nowMillis);
+    }
+
     /** Returns false if nothing is due. */
     private boolean appendNext(LeaderStep step) {
         Replication r = step.replication();
         DeferredRequests deferred = r.deferred();
         long stamp = now(step);
-        if (!deferred.isEmpty()) {
+        boolean ready = isReady(deferred, step.now());
+        if (ready) {
             deferred = deferred.inRound(stamp);
             stamp = Math.max(r.log().stampMillis(), deferred.roundMillis());
             step.become(r.with(deferred));
@@ -90,7 +121,7 @@ final class LeaderCommands {
             fire(step, stamp);
             return true;
         }
-        if (deferred.isEmpty()) return false;
+        if (!ready) return false;
         step.become(r.with(deferred.withoutFirst()));
         decide(step, deferred.first().message(), stamp);
         return true;
@@ -111,25 +142,30 @@ final class LeaderCommands {
 
     private void propose(LeaderStep step, Propose m, long stamp) {
         Replication r = step.replication();
+        // An earlier build would apply the entry without its metadata.
+        Metadata metadata = r.log().format() < Metadata.FORMAT ? Metadata.NONE : m.metadata();
         Entry command =
-                Entry.of(nextId(step), stamp, new Content.Command(m.payload(), m.session()));
-        SpeculativeState.Decided decided =
+                Entry.of(
+                        nextId(step),
+                        stamp,
+                        new Content.Command(m.payload(), m.session(), metadata));
+        SpeculativeState.Prepared prepared =
                 r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
-        Optional<Rejection> full = growth.rejection(step, m, decided);
+        Optional<Rejection> full = growth.rejection(step, m, prepared);
         if (full.isPresent()) {
             step.act(new LeaderAction.Reject(m.request(), full.get()));
             return;
         }
-        if (r.log().format() < EntryEffects.FORMAT && hasEffects(decided.entry())) {
+        if (r.log().format() < EntryEffects.FORMAT && hasEffects(prepared.entry())) {
             if (entries.activateEffects(step)) {
                 // Activating the data format took the command's entry id, so decide again.
                 propose(step, m, now(step));
                 return;
             }
-            decided =
+            prepared =
                     deciding(r).orElseThrow().refuse(command, LeaderVersions.withoutEffects(step));
         }
-        append(step, decided);
+        append(step, prepared);
         step.act(new LeaderAction.Accept(m.request(), command.id()));
     }
 
@@ -139,42 +175,54 @@ final class LeaderCommands {
 
     private void acknowledge(LeaderStep step, Acknowledge m, long stamp) {
         Replication r = step.replication();
-        EntryId upTo = m.acknowledgement().upTo().entry();
-        if (deciding(r).isEmpty() || r.log().format() < EntryEffects.FORMAT) {
-            reject(step, m, new Rejection.BadRequest("this group has no outboxes"));
-        } else if (upTo.compareTo(r.log().lastId()) > 0) {
-            reject(
-                    step,
-                    m,
-                    new Rejection.BadRequest(
-                            "the entry "
-                                    + upTo
-                                    + " does not exist: the log ends at "
-                                    + r.log().lastId()));
+        Optional<String> invalid = whyInvalid(r, m.acknowledgement());
+        if (invalid.isPresent()) {
+            reject(step, m, new Rejection.BadRequest(invalid.get()));
+            return;
+        }
+        Acknowledged result =
+                deciding(r)
+                        .orElseThrow()
+                        .acknowledge(
+                                nextId(step),
+                                stamp,
+                                m.acknowledgement(),
+                                m.command(),
+                                r.log().version());
+        if (result instanceof Acknowledged.Accepted accepted) {
+            accept(step, m, accepted.prepared());
         } else {
-            EntryId id = nextId(step);
-            Acknowledged result =
-                    deciding(r)
-                            .get()
-                            .acknowledge(
-                                    id, stamp, m.acknowledgement(), m.command(), r.log().version());
-            if (result instanceof Acknowledged.Accepted accepted) {
-                accept(step, m, accepted.decided());
-            } else {
-                reject(step, m, new Rejection.Failed(((Acknowledged.Rejected) result).why()));
-            }
+            reject(step, m, new Rejection.Failed(((Acknowledged.Rejected) result).why()));
         }
     }
 
+    private static Optional<String> whyInvalid(Replication r, Acknowledgement a) {
+        if (deciding(r).isEmpty() || r.log().format() < EntryEffects.FORMAT) {
+            return Optional.of("this group has no outboxes");
+        }
+        if (a.kind() != Kind.UP_TO && r.log().format() < EntryEffects.TRACKING_FORMAT) {
+            return Optional.of("dead letters need data format " + EntryEffects.TRACKING_FORMAT);
+        }
+        boolean ofLetter = a.kind() == Kind.RETRY || a.kind() == Kind.DROP;
+        if (ofLetter
+                && deciding(r).get().effects().outbox(a.outbox()).deadLetter(a.upTo()).isEmpty()) {
+            return Optional.of("the outbox " + a.outbox() + " has no dead letter " + a.upTo());
+        }
+        EntryId upTo = a.upTo().entry();
+        if (upTo.compareTo(r.log().lastId()) <= 0) return Optional.empty();
+        return Optional.of(
+                "the entry " + upTo + " does not exist: the log ends at " + r.log().lastId());
+    }
+
     /** Without room for the handler's command, the event stays in its outbox. */
-    private void accept(LeaderStep step, Acknowledge m, SpeculativeState.Decided decided) {
-        Optional<String> full = m.command().flatMap(c -> growth.refusal(step, c, decided));
+    private void accept(LeaderStep step, Acknowledge m, SpeculativeState.Prepared prepared) {
+        Optional<String> full = m.command().flatMap(c -> growth.refusal(step, c, prepared));
         if (full.isPresent()) {
             reject(step, m, Rejection.Overloaded.ofFull(full.get()));
             return;
         }
-        append(step, decided);
-        step.act(new LeaderAction.Accept(m.request(), decided.entry().id()));
+        append(step, prepared);
+        step.act(new LeaderAction.Accept(m.request(), prepared.entry().id()));
     }
 
     private static void reject(LeaderStep step, Acknowledge m, Rejection why) {
@@ -182,9 +230,9 @@ final class LeaderCommands {
     }
 
     /** The replicated clock keeps running while a round stamps entries with an earlier time. */
-    private static void append(LeaderStep step, SpeculativeState.Decided decided) {
-        long behindMillis = now(step) - decided.entry().stampMillis();
-        step.become(step.replication().append(decided, step.now() - behindMillis));
+    private static void append(LeaderStep step, SpeculativeState.Prepared prepared) {
+        long behindMillis = now(step) - prepared.entry().stampMillis();
+        step.become(step.replication().append(prepared, step.now() - behindMillis));
         step.appended();
     }
 
@@ -193,6 +241,10 @@ final class LeaderCommands {
         if (s.phase() != LeaderPhase.SERVING) return OptionalLong.empty();
         Replication r = s.replication().orElseThrow();
         long next = r.deferred().isEmpty() ? nextTimerMillis(r) : 0;
+        if (holdsRequests(s)) {
+            long leftMillis = r.deferred().heldUntilMillis() - s.clock().nowMillis();
+            next = Math.min(nextTimerMillis(r), LeaderClock.timeMillis(s) + leftMillis);
+        }
         boolean member = r.membership().members().voter(s.seat().localReplica()).isPresent();
         return next == Long.MAX_VALUE || !member || !hasRoom(s)
                 ? OptionalLong.empty()

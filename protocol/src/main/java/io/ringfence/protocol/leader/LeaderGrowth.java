@@ -41,20 +41,20 @@ final class LeaderGrowth {
                 : Optional.empty();
     }
 
-    Optional<String> refusal(LeaderStep step, Payload command, SpeculativeState.Decided decided) {
+    Optional<String> refusal(LeaderStep step, Payload command, SpeculativeState.Prepared prepared) {
         Replication r = step.replication();
         if (r.ahead().orElseThrow() instanceof DecidingState<?> before
-                && decided.after() instanceof DecidingState<?> after) {
+                && prepared.after() instanceof DecidingState<?> after) {
             Optional<String> timers = before.timerRefusal(after.effects());
             if (timers.isPresent()) return timers;
         }
         return refusal(
-                step, () -> r.ahead().orElseThrow().growth(command, decided, r.log().format()));
+                step, () -> r.ahead().orElseThrow().growth(command, prepared, r.log().format()));
     }
 
     /** Like {@code refusal}, but a command that its session has sent before is let through. */
-    Optional<Rejection> rejection(LeaderStep step, Propose m, SpeculativeState.Decided decided) {
-        Optional<String> refusal = refusal(step, m.payload(), decided);
+    Optional<Rejection> rejection(LeaderStep step, Propose m, SpeculativeState.Prepared prepared) {
+        Optional<String> refusal = refusal(step, m.payload(), prepared);
         if (refusal.isEmpty()) return Optional.empty();
         SpeculativeState before = step.replication().ahead().orElseThrow();
         Log log = step.replication().log();

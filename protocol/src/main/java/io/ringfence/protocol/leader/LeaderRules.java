@@ -10,6 +10,7 @@ import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local.CloseSession;
 import io.ringfence.protocol.message.Local.EndLease;
+import io.ringfence.protocol.message.Local.Hold;
 import io.ringfence.protocol.message.Local.LeaseRead;
 import io.ringfence.protocol.message.Local.LocalReplicaFailed;
 import io.ringfence.protocol.message.Local.MarkSnapshot;
@@ -17,6 +18,7 @@ import io.ringfence.protocol.message.Local.OpenSession;
 import io.ringfence.protocol.message.Local.Promote;
 import io.ringfence.protocol.message.Local.Propose;
 import io.ringfence.protocol.message.Local.Read;
+import io.ringfence.protocol.message.Local.Release;
 import io.ringfence.protocol.message.Local.Tick;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.MachineMessage.StateTaken;
@@ -89,17 +91,13 @@ public final class LeaderRules {
         this.replication =
                 new LeaderReplication(rules, reads, snapshots, readiness, members, entries);
         this.admission = new LeaderAdmission(rules, snapshots, entries, members);
-        this.commands = new LeaderCommands(admission, entries, new LeaderGrowth(rules));
+        this.commands = new LeaderCommands(rules, admission, entries);
         this.recovery = new LeaderRecovery(rules, replication);
         this.election = new LeaderElection(rules, recovery);
         this.failures = new LeaderFailures(election, recovery, replication);
     }
 
     /** The arguments must equal those of the group's replicas. */
-    public static LeaderRules of(SnapshotSettings settings, Follower.Times times) {
-        return new LeaderRules(SafetyRules.ALL, settings, times.leaseMillis());
-    }
-
     public static LeaderRules of(
             SnapshotSettings settings,
             SnapshotSkipping skipping,
@@ -108,14 +106,9 @@ public final class LeaderRules {
         return new LeaderRules(SafetyRules.ALL, settings, skipping, times.leaseMillis(), ahead);
     }
 
-    /** Without lease reads. */
-    public static LeaderRules of(SnapshotSettings settings) {
-        return new LeaderRules(SafetyRules.ALL, settings, 0);
-    }
-
-    /** Without snapshots. */
+    /** Without snapshots and lease reads. */
     public static LeaderRules standard() {
-        return of(SnapshotSettings.OFF);
+        return new LeaderRules(SafetyRules.ALL, SnapshotSettings.OFF, 0);
     }
 
     /** Decides on one message: the next state of the leader, and its actions. */
@@ -164,7 +157,13 @@ public final class LeaderRules {
 
     /** Whether the leader needs a tick soon, to send the commit index to a replica. */
     public static boolean needsFlush(LeaderState state) {
-        return LeaderAppends.owesCommit(state);
+        // The append of the requests that are held will carry it.
+        return LeaderAppends.owesCommit(state) && !holdsRequests(state);
+    }
+
+    /** Whether requests wait for a {@link Release}. */
+    public static boolean holdsRequests(LeaderState state) {
+        return LeaderCommands.holdsRequests(state);
     }
 
     /** Whether the leader has nothing to do except for heartbeats. */
@@ -181,6 +180,8 @@ public final class LeaderRules {
         if (message instanceof Tick m) onTick(step, m);
         else if (message instanceof Propose m) commands.onPropose(step, m);
         else if (message instanceof Acknowledge m) commands.onAcknowledge(step, m);
+        else if (message instanceof Hold) commands.onHold(step);
+        else if (message instanceof Release) commands.onRelease(step);
         else if (message instanceof OpenSession m) admission.onOpenSession(step, m);
         else if (message instanceof CloseSession m) admission.onCloseSession(step, m);
         else if (message instanceof MarkSnapshot m) admission.onMark(step, m);

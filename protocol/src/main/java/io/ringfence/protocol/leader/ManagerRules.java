@@ -28,7 +28,7 @@ public record ManagerRules(
     private static final int CHECKS_PER_SILENCE = 4;
 
     /** The next state of the manager, and its actions in order. */
-    public record Decision(ManagerState state, List<ManagerAction> actions) {}
+    public record ManagerDecision(ManagerState state, List<ManagerAction> actions) {}
 
     /** One decision while it is made. */
     private record Step(ManagerStateBuilder draft, ManagerView view, List<ManagerAction> actions) {
@@ -41,12 +41,12 @@ public record ManagerRules(
         }
     }
 
-    public Decision on(ManagerState state, ManagerView view, ManagerMessage message) {
+    public ManagerDecision on(ManagerState state, ManagerView view, ManagerMessage message) {
         Step step = new Step(ManagerStateBuilder.builder(state), view, new ArrayList<>());
         handle(step, message);
         boolean starts = step.actions().stream().anyMatch(ManagerRules::isStart);
         ManagerState next = step.draft().build();
-        return new Decision(starts ? next.started() : next, List.copyOf(step.actions()));
+        return new ManagerDecision(starts ? next.started() : next, List.copyOf(step.actions()));
     }
 
     private static boolean isStart(ManagerAction action) {

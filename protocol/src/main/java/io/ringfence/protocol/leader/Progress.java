@@ -115,12 +115,12 @@ public record Progress(
                 .build();
     }
 
-    Progress opened(Standing from, Index held, Index from1, long now) {
+    Progress opened(Standing from, Index held, Index next, long now) {
         return ProgressBuilder.builder(this)
                 .standing(Optional.of(from))
                 .open(true)
                 .match(held)
-                .next(from1)
+                .next(next)
                 .inFlight(List.of())
                 .askedAtMillis(now)
                 .heardAtMillis(now)

@@ -65,8 +65,8 @@ public record Replication(
         return append(entry, ahead.map(state -> state.after(entry)), nowMillis);
     }
 
-    Replication append(SpeculativeState.Decided decided, long nowMillis) {
-        return append(decided.entry(), Optional.of(decided.after()), nowMillis);
+    Replication append(SpeculativeState.Prepared prepared, long nowMillis) {
+        return append(prepared.entry(), Optional.of(prepared.after()), nowMillis);
     }
 
     private Replication append(Entry entry, Optional<SpeculativeState> after, long nowMillis) {

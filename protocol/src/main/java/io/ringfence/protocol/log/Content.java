@@ -9,6 +9,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Metadata;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,7 +23,12 @@ public sealed interface Content {
      *
      * @param session its session and sequence number; empty if it is applied each time it is sent
      */
-    record Command(Payload payload, Optional<InSession> session) implements Content {
+    record Command(Payload payload, Optional<InSession> session, Metadata metadata)
+            implements Content {
+        public Command(Payload payload, Optional<InSession> session) {
+            this(payload, session, Metadata.NONE);
+        }
+
         public Command(Payload payload) {
             this(payload, Optional.empty());
         }
@@ -45,13 +51,17 @@ public sealed interface Content {
      * @param session as in {@link Command}. For a duplicate command the first reply applies, and
      *     this entry has neither events nor a reply
      * @param effects on the timers and the outboxes
+     * @param metadata of the command
+     * @param commandType for the inspector; empty unless the leader's node has it turned on
      */
     record Decided(
             List<Payload> events,
             Payload reply,
             Optional<String> refusal,
             Optional<InSession> session,
-            EntryEffects effects)
+            EntryEffects effects,
+            Metadata metadata,
+            String commandType)
             implements Content {
         public Decided {
             events = List.copyOf(events);
@@ -59,6 +69,16 @@ public sealed interface Content {
                     && !(events.isEmpty() && reply.size() == 0 && effects.isEmpty())) {
                 throw new IllegalArgumentException("what is refused changes nothing");
             }
+        }
+
+        /** Without metadata. */
+        public Decided(
+                List<Payload> events,
+                Payload reply,
+                Optional<String> refusal,
+                Optional<InSession> session,
+                EntryEffects effects) {
+            this(events, reply, refusal, session, effects, Metadata.NONE, "");
         }
 
         /** Without effects. */

@@ -5,6 +5,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.Metadata;
 import java.util.Objects;
 
 /**
@@ -19,6 +20,7 @@ public final class Entry {
     private final long stampMillis;
     // Harmless races: any thread may encode the same bytes, and decode an equal content from them.
     private Content content;
+    private int sizeBytes;
     private EntryFormat format;
     private volatile byte[] encoded;
 
@@ -119,18 +121,33 @@ public final class Entry {
         return content;
     }
 
+    /** The metadata of the entry's command, if it has one. */
+    public Metadata metadata() {
+        if (content instanceof Content.Decided c) return c.metadata();
+        return content instanceof Content.Command c ? c.metadata() : Metadata.NONE;
+    }
+
     /**
      * An upper bound on the bytes that this entry takes in a batch. It depends only on replicated
      * data, and the formula must never change, because it determines where snapshots are taken.
      */
     public int sizeBytes() {
+        if (sizeBytes == 0) sizeBytes = computeSizeBytes();
+        return sizeBytes;
+    }
+
+    private int computeSizeBytes() {
         if (content instanceof Content.Command c) {
-            return 64 + c.payload().size() + (c.session().isPresent() ? 64 : 0);
+            return 64
+                    + c.payload().size()
+                    + (c.session().isPresent() ? 64 : 0)
+                    + c.metadata().sizeBytes();
         }
         if (content instanceof Content.Decided c) {
             int bytes = 64 + c.reply().size() + (c.session().isPresent() ? 64 : 0);
             for (Payload event : c.events()) bytes += 16 + event.size();
-            bytes += c.effects().sizeBytes();
+            bytes += c.effects().sizeBytes() + c.metadata().sizeBytes();
+            if (!c.commandType().isEmpty()) bytes += 8 + 3 * c.commandType().length();
             // At most three bytes of UTF-8 for a char.
             return bytes + c.refusal().map(why -> 3 * why.length()).orElse(0);
         }

@@ -71,56 +71,10 @@ public record LogPosition(
         }
     }
 
-    /** In a log without clock steps. */
-    public LogPosition(
-            EntryId id,
-            long stampMillis,
-            long totalBytes,
-            List<Readmission> readmissions,
-            Optional<NamedMembers> members,
-            int version,
-            List<Gap> gaps,
-            int format) {
-        this(id, stampMillis, totalBytes, readmissions, members, version, gaps, format, 0);
-    }
-
-    /** In the first data format. */
-    public LogPosition(
-            EntryId id,
-            long stampMillis,
-            long totalBytes,
-            List<Readmission> readmissions,
-            Optional<NamedMembers> members,
-            int version,
-            List<Gap> gaps) {
-        this(id, stampMillis, totalBytes, readmissions, members, version, gaps, 0);
-    }
-
-    /** In a log without gaps. */
-    public LogPosition(
-            EntryId id,
-            long stampMillis,
-            long totalBytes,
-            List<Readmission> readmissions,
-            Optional<NamedMembers> members,
-            int version) {
-        this(id, stampMillis, totalBytes, readmissions, members, version, List.of());
-    }
-
-    /** Without an active state machine version. */
-    public LogPosition(
-            EntryId id,
-            long stampMillis,
-            long totalBytes,
-            List<Readmission> readmissions,
-            Optional<NamedMembers> members) {
-        this(id, stampMillis, totalBytes, readmissions, members, 0);
-    }
-
     /** In a group whose members never changed. */
     public LogPosition(
             EntryId id, long stampMillis, long totalBytes, List<Readmission> readmissions) {
-        this(id, stampMillis, totalBytes, readmissions, Optional.empty());
+        this(id, stampMillis, totalBytes, readmissions, Optional.empty(), 0, List.of(), 0, 0);
     }
 
     /** Moves this position to a later entry, and records the skipped indexes as a gap. */

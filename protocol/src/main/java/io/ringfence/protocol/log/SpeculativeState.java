@@ -15,8 +15,8 @@ public interface SpeculativeState {
     SpeculativeState COMMANDS =
             new SpeculativeState() {
                 @Override
-                public Decided decide(Entry command, int version, int format) {
-                    return new Decided(command, this);
+                public Prepared decide(Entry command, int version, int format) {
+                    return new Prepared(command, this);
                 }
 
                 @Override
@@ -30,7 +30,7 @@ public interface SpeculativeState {
      *
      * @param entry has the command's id and time
      */
-    record Decided(Entry entry, SpeculativeState after) {}
+    record Prepared(Entry entry, SpeculativeState after) {}
 
     /**
      * Decides on the next command.
@@ -40,14 +40,14 @@ public interface SpeculativeState {
      *     versions
      * @param format the data format in which the command is read, and the entry is written
      */
-    Decided decide(Entry command, int version, int format);
+    Prepared decide(Entry command, int version, int format);
 
     /**
      * What a result of {@link #decide} does to the size of the state. Never throws.
      *
      * @param format the data format in which the command is read
      */
-    default Growth growth(Payload command, Decided decided, int format) {
+    default Growth growth(Payload command, Prepared prepared, int format) {
         return Growth.UNKNOWN;
     }
 

@@ -8,6 +8,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Snapshot;
 import java.util.Optional;
@@ -34,7 +35,12 @@ public sealed interface Local extends Message {
     record Tick(long nowMillis, long wallMillis, long chance) implements Local {}
 
     /** To a leader: append this command. */
-    record Propose(long request, Payload payload, Optional<InSession> session) implements Local {
+    record Propose(long request, Payload payload, Optional<InSession> session, Metadata metadata)
+            implements Local {
+        public Propose(long request, Payload payload, Optional<InSession> session) {
+            this(request, payload, session, Metadata.NONE);
+        }
+
         public Propose(long request, Payload payload) {
             this(request, payload, Optional.empty());
         }
@@ -69,6 +75,15 @@ public sealed interface Local extends Message {
      * @param wallMillis since the Unix epoch, at the same time
      */
     record LeaseRead(long request, long nowMillis, long wallMillis) implements Local {}
+
+    /**
+     * To a leader: defer the commands that follow, until {@link Release} or a time limit (ADR
+     * 0068).
+     */
+    record Hold() implements Local {}
+
+    /** To a leader: decide on the commands that it holds. */
+    record Release() implements Local {}
 
     /** To a leader: release the read lease, so that a successor need not wait for it. */
     record EndLease() implements Local {}

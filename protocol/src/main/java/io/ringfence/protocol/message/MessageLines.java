@@ -5,6 +5,8 @@ import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Members;
+import io.ringfence.protocol.StreamId;
+import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.log.LogLines;
 import io.ringfence.protocol.log.LogPosition;
@@ -47,6 +49,8 @@ public final class MessageLines {
         if (message instanceof Local.LeaseRead m) {
             return "LeaseRead #" + m.request() + " now=" + m.nowMillis();
         }
+        if (message instanceof Local.Hold) return "Hold";
+        if (message instanceof Local.Release) return "Release";
         if (message instanceof Local.EndLease) return "EndLease";
         if (message instanceof MembershipMessage.ReplicasPresent m) {
             return "ReplicasPresent " + m.replicas();
@@ -59,6 +63,11 @@ public final class MessageLines {
             return "ChangeMembers #" + m.request() + " " + Describe.change(m.change()) + ifAt;
         }
         return local(message);
+    }
+
+    /** The start of the line of a message on a stream. */
+    private static String head(Message message, Term term, StreamId stream) {
+        return message.getClass().getSimpleName() + " term=" + term + " stream=" + stream;
     }
 
     private static String failure(Failure failure) {
@@ -132,20 +141,14 @@ public final class MessageLines {
             return "FetchLog term=" + m.term() + " last=" + m.last() + " after=" + m.after();
         }
         if (message instanceof Message.OpenStream m) {
-            return "OpenStream term="
-                    + m.term()
-                    + " stream="
-                    + m.stream()
+            return head(m, m.term(), m.stream())
                     + " group="
                     + Describe.founding(m.founding())
                     + m.rebuilds().map(incarnation -> " rebuilds=" + incarnation).orElse("")
                     + m.joins().map(at -> " joins=" + at).orElse("");
         }
         if (message instanceof Message.Append m) {
-            return "Append term="
-                    + m.term()
-                    + " stream="
-                    + m.stream()
+            return head(m, m.term(), m.stream())
                     + " after="
                     + m.previous()
                     + " commit="
@@ -156,15 +159,9 @@ public final class MessageLines {
                     + LogLines.entries(m.entries())
                     + (m.quiet() ? " quiet" : "");
         }
-        return ofSnapshots(message);
-    }
 
-    private static String ofSnapshots(Message.FromLeader message) {
         if (message instanceof Message.InstallSnapshot m) {
-            return "InstallSnapshot term="
-                    + m.term()
-                    + " stream="
-                    + m.stream()
+            return head(m, m.term(), m.stream())
                     + " "
                     + LogLines.snapshot(m.snapshot())
                     + " source="
@@ -172,17 +169,10 @@ public final class MessageLines {
                     + (m.confirmed() ? "" : " unconfirmed");
         }
         if (message instanceof Message.HoldVote m) {
-            return "HoldVote term="
-                    + m.term()
-                    + " stream="
-                    + m.stream()
-                    + " round="
-                    + m.round()
-                    + " millis="
-                    + m.millis();
+            return head(m, m.term(), m.stream()) + " round=" + m.round() + " millis=" + m.millis();
         }
         if (message instanceof Message.Quarantine m) {
-            return "Quarantine term=" + m.term() + " stream=" + m.stream() + ": " + m.reason();
+            return head(m, m.term(), m.stream()) + ": " + m.reason();
         }
         throw new AssertionError("no line for " + message);
     }
@@ -269,10 +259,7 @@ public final class MessageLines {
 
     private static String streamResponse(Response message) {
         if (message instanceof Response.StreamOpened m) {
-            return "StreamOpened term="
-                    + m.term()
-                    + " stream="
-                    + m.stream()
+            return head(m, m.term(), m.stream())
                     + " last="
                     + m.last()
                     + " commit="
@@ -282,13 +269,10 @@ public final class MessageLines {
                     + (m.program().format() > 0 ? " format=" + m.program().format() : "");
         }
         if (message instanceof Response.StreamUnknown m) {
-            return "StreamUnknown term=" + m.term() + " stream=" + m.stream();
+            return head(m, m.term(), m.stream());
         }
         if (message instanceof Response.Appended m) {
-            return "Appended term="
-                    + m.term()
-                    + " stream="
-                    + m.stream()
+            return head(m, m.term(), m.stream())
                     + " match="
                     + m.match()
                     + " round="
@@ -296,27 +280,14 @@ public final class MessageLines {
                     + report(m.report());
         }
         if (message instanceof Response.VoteHeld m) {
-            return "VoteHeld term=" + m.term() + " stream=" + m.stream() + " round=" + m.round();
+            return head(m, m.term(), m.stream()) + " round=" + m.round();
         }
         if (message instanceof Response.Mismatch m) {
-            return "Mismatch term="
-                    + m.term()
-                    + " stream="
-                    + m.stream()
-                    + " hint="
-                    + m.hint()
-                    + " round="
-                    + m.round();
+            return head(m, m.term(), m.stream()) + " hint=" + m.hint() + " round=" + m.round();
         }
-        return progress(message);
-    }
 
-    private static String progress(Response message) {
         if (message instanceof Response.SnapshotProgress m) {
-            return "SnapshotProgress term="
-                    + m.term()
-                    + " stream="
-                    + m.stream()
+            return head(m, m.term(), m.stream())
                     + " snapshot="
                     + m.snapshot()
                     + " source="

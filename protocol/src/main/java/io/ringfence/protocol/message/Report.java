@@ -31,25 +31,6 @@ public record Report(
         fingerprints = List.copyOf(fingerprints);
     }
 
-    /** For a replica whose log has no limit. */
-    public Report(
-            List<Fingerprint> fingerprints,
-            Optional<Snapshot> snapshot,
-            boolean restoring,
-            Optional<String> halted,
-            boolean comparable) {
-        this(fingerprints, snapshot, restoring, halted, comparable, LogRoom.UNLIMITED);
-    }
-
-    /** For a replica that is not recovering. */
-    public Report(
-            List<Fingerprint> fingerprints,
-            Optional<Snapshot> snapshot,
-            boolean restoring,
-            Optional<String> halted) {
-        this(fingerprints, snapshot, restoring, halted, false);
-    }
-
     /** For a replica whose state machine is restored. */
     public Report(List<Fingerprint> fingerprints, Optional<Snapshot> snapshot) {
         this(fingerprints, snapshot, false);
@@ -57,6 +38,6 @@ public record Report(
 
     /** For a replica whose state machine is not halted. */
     public Report(List<Fingerprint> fingerprints, Optional<Snapshot> snapshot, boolean restoring) {
-        this(fingerprints, snapshot, restoring, Optional.empty());
+        this(fingerprints, snapshot, restoring, Optional.empty(), false, LogRoom.UNLIMITED);
     }
 }

@@ -68,38 +68,6 @@ public sealed interface Response extends Message {
             Optional<Members> members,
             Optional<ClockReading> clock)
             implements Response {
-        public Granted(
-                Standing from,
-                Term term,
-                LeaderId leader,
-                EntryId last,
-                Optional<Snapshot> snapshot,
-                Index commitIndex,
-                Optional<Founding> founding,
-                Optional<Members> members) {
-            this(
-                    from,
-                    term,
-                    leader,
-                    last,
-                    snapshot,
-                    commitIndex,
-                    founding,
-                    members,
-                    Optional.empty());
-        }
-
-        public Granted(
-                Standing from,
-                Term term,
-                LeaderId leader,
-                EntryId last,
-                Optional<Snapshot> snapshot,
-                Index commitIndex,
-                Optional<Founding> founding) {
-            this(from, term, leader, last, snapshot, commitIndex, founding, Optional.empty());
-        }
-
         /** Returns this vote as of a replica that has since accepted the bootstrap. */
         public Granted of(Founding accepted) {
             Standing voter = new Standing(from.replica(), from.incarnation(), Standing.Kind.VOTER);

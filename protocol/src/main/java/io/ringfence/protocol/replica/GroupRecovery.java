@@ -97,19 +97,20 @@ public final class GroupRecovery {
     }
 
     /** If the message has no wall-clock time, the next group continues the log without a gap. */
-    static Decision on(ReplicaState s, Local.FoundAnew m) {
+    static ReplicaDecision on(ReplicaState s, Local.FoundAnew m) {
         Optional<String> refusal = refusal(s, m.quarantined());
         if (refusal.isPresent()) {
-            return Decision.act(new Action.Report(s.replica() + ": " + refusal.get()));
+            return ReplicaDecision.act(new Action.Report(s.replica() + ": " + refusal.get()));
         }
         GroupId from = s.founding().orElseThrow().group();
         Incarnation fresh = Incarnation.first(m.nonce());
         if (m.wallMillis() == 0) {
-            return new Decision(List.of(new Event.SetApart(from, fresh, term(s))), List.of());
+            return new ReplicaDecision(
+                    List.of(new Event.SetApart(from, fresh, term(s))), List.of());
         }
         EntryId since = firstEntryId(s.term(), s.log().lastId(), m.wallMillis());
         Event apart = new Event.SetApart(from, fresh, since.epoch(), since);
-        return new Decision(List.of(apart), List.of());
+        return new ReplicaDecision(List.of(apart), List.of());
     }
 
     /**
@@ -123,8 +124,8 @@ public final class GroupRecovery {
     }
 
     /** The recovery source's snapshot is durable, so the log continues from it. */
-    static Decision onInitialStateWritten(Snapshot written) {
-        return new Decision(
+    static ReplicaDecision onInitialStateWritten(Snapshot written) {
+        return new ReplicaDecision(
                 List.of(new Event.SnapshotInstalled(written)),
                 List.of(new Action.Restore(written)));
     }
@@ -141,9 +142,9 @@ public final class GroupRecovery {
     }
 
     /** Installs the backup in an empty replica, and makes that replica the recovery source. */
-    static Decision on(ReplicaState s, Local.RestoreBackup m) {
+    static ReplicaDecision on(ReplicaState s, Local.RestoreBackup m) {
         if (s.incarnation().isPresent()) {
-            return Decision.act(new Action.Report(s.replica() + " is not empty"));
+            return ReplicaDecision.act(new Action.Report(s.replica() + " is not empty"));
         }
         Incarnation first = Incarnation.first(m.nonce());
         List<Event> events = new ArrayList<>();
@@ -152,6 +153,6 @@ public final class GroupRecovery {
         events.add(new Event.SnapshotInstalled(m.snapshot()));
         Term term = term(ReplicaRules.fold(s, events));
         events.add(new Event.SetApart(m.founding().group(), first.next(), term));
-        return new Decision(events, List.of());
+        return new ReplicaDecision(events, List.of());
     }
 }

@@ -29,7 +29,7 @@ final class ReplicaAppend {
         this.snapshots = snapshots;
     }
 
-    Decision on(ReplicaState s, VolatileState volatileState, Append m) {
+    ReplicaDecision on(ReplicaState s, VolatileState volatileState, Append m) {
         if (!rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream())) {
             return ReplicaRules.reply(
                     new Response.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
@@ -52,7 +52,8 @@ final class ReplicaAppend {
         if (!rules.holdsPrevious(s, beyond.previous())) {
             // A mismatch would make the leader send at once what was just declined.
             if (full && beyond.previous().index().isAfter(s.log().lastId().index())) {
-                return Decision.act(new Action.Keep(volatileState.leaderContact(Index.ZERO)));
+                return ReplicaDecision.act(
+                        new Action.Keep(volatileState.leaderContact(Index.ZERO)));
             }
             return mismatch(s, volatileState, m, beyond.previous(), commit);
         }
@@ -98,7 +99,7 @@ final class ReplicaAppend {
         Index known = volatileState.commitIndex();
         boolean heard = rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream());
         boolean restored =
-                !volatileState.untold().restoring() && !log.base().index().isAfter(known);
+                !volatileState.unreported().restoring() && !log.base().index().isAfter(known);
         if (!heard || !restored) return Optional.empty();
         if (!rules.isLogOf(log, m.term())) return Optional.empty();
         Index commit = m.commitIndex().min(log.lastId().index());
@@ -162,10 +163,10 @@ final class ReplicaAppend {
                 m.quiet());
     }
 
-    private static Decision mismatch(
+    private static ReplicaDecision mismatch(
             ReplicaState s, VolatileState volatileState, Append m, EntryId previous, Index commit) {
         Index hint = hint(s.log(), previous, commit);
-        return Decision.act(
+        return ReplicaDecision.act(
                 new Action.Keep(volatileState.leaderContact(Index.ZERO)),
                 new Action.Reply(
                         new Response.Mismatch(
@@ -185,7 +186,7 @@ final class ReplicaAppend {
         return first.max(commit.min(end).next()).min(previous.index());
     }
 
-    private Decision append(
+    private ReplicaDecision append(
             ReplicaState s, VolatileState volatileState, Append m, Append beyond, Index commit) {
         // Duplicates need no write.
         int held = s.log().countHeld(beyond.entries());
@@ -214,7 +215,7 @@ final class ReplicaAppend {
             events.add(rebuilt.get());
             after = after.apply(rebuilt.get());
         }
-        return new Decision(events, actions(after, volatileState, m, commit, known));
+        return new ReplicaDecision(events, actions(after, volatileState, m, commit, known));
     }
 
     private Optional<Event> recovery(ReplicaState s, Index commit) {

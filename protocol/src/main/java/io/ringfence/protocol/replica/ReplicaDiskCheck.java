@@ -39,7 +39,7 @@ final class ReplicaDiskCheck {
     /** Called for each append, which may have changed whether a check is due. */
     static VolatileState next(ReplicaState s, VolatileState volatileState) {
         if (!isAboutToVote(s)) return volatileState.with(DiskCheck.DUE);
-        boolean due = volatileState.untold().check() == DiskCheck.DUE;
+        boolean due = volatileState.unreported().check() == DiskCheck.DUE;
         // An incoming snapshot is checked anyway before it is installed.
         if (!due || volatileState.transfer().isPresent()) return volatileState;
         return volatileState.with(
@@ -48,19 +48,21 @@ final class ReplicaDiskCheck {
 
     static List<Action> startIfDue(ReplicaState s, VolatileState before, VolatileState now) {
         boolean starts =
-                now.untold().check() == DiskCheck.UNDER_WAY
-                        && before.untold().check() != DiskCheck.UNDER_WAY;
+                now.unreported().check() == DiskCheck.UNDER_WAY
+                        && before.unreported().check() != DiskCheck.UNDER_WAY;
         return starts ? List.of(new Action.CheckSnapshot(s.snapshot().orElseThrow())) : List.of();
     }
 
     /** A damaged snapshot is handled as it would be at startup. */
-    Decision onChecked(ReplicaState s, VolatileState volatileState, SnapshotChecked m) {
-        if (volatileState.untold().check() != DiskCheck.UNDER_WAY) return Decision.NOTHING;
+    ReplicaDecision onChecked(ReplicaState s, VolatileState volatileState, SnapshotChecked m) {
+        if (volatileState.unreported().check() != DiskCheck.UNDER_WAY) {
+            return ReplicaDecision.NOTHING;
+        }
         VolatileState again = volatileState.with(DiskCheck.DUE);
         boolean newest = s.snapshot().map(Snapshot::id).equals(Optional.of(m.snapshot()));
-        if (!newest) return Decision.act(new Action.Keep(again));
+        if (!newest) return ReplicaDecision.act(new Action.Keep(again));
         if (rules.isSound(m)) {
-            return Decision.act(new Action.Keep(volatileState.with(DiskCheck.PASSED)));
+            return ReplicaDecision.act(new Action.Keep(volatileState.with(DiskCheck.PASSED)));
         }
         return restore.onLost(s, again, new SnapshotLost(m.snapshot(), m.flaw().orElseThrow()));
     }

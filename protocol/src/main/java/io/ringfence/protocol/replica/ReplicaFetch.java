@@ -14,7 +14,7 @@ final class ReplicaFetch {
     private ReplicaFetch() {}
 
     /** Serves only the leader that has the vote, and only if the log has not changed since. */
-    static Decision on(ReplicaState s, FetchLog m) {
+    static ReplicaDecision on(ReplicaState s, FetchLog m) {
         if (!isAsGranted(s, m)) {
             String reason = "the log here is no longer the one that was granted";
             return ReplicaRules.reject(s, m.leader(), Boundary.FETCH, reason);

@@ -23,14 +23,14 @@ final class ReplicaHandshake {
         this.program = program;
     }
 
-    Decision on(ReplicaState s, VolatileState volatileState, OpenStream m) {
+    ReplicaDecision on(ReplicaState s, VolatileState volatileState, OpenStream m) {
         boolean sameTerm = volatileState.term().equals(m.term());
         if (sameTerm && volatileState.leader().isPresent()) {
             if (!volatileState.leader().get().equals(m.leader())) {
                 return rejectSecondLeader(s, volatileState, m);
             }
             // A late copy of an older handshake must not close the stream that followed it.
-            if (m.stream().compareTo(volatileState.stream()) < 0) return Decision.NOTHING;
+            if (m.stream().compareTo(volatileState.stream()) < 0) return ReplicaDecision.NOTHING;
         }
         if (belongsToAnotherGroup(s, m.founding())) {
             return ReplicaRules.reject(
@@ -68,11 +68,11 @@ final class ReplicaHandshake {
                                 after.log().lastId(),
                                 known,
                                 program)));
-        return new Decision(events, actions);
+        return new ReplicaDecision(events, actions);
     }
 
     /** One vote per term and overlapping quorums should make a second leader impossible. */
-    private static Decision rejectSecondLeader(
+    private static ReplicaDecision rejectSecondLeader(
             ReplicaState s, VolatileState volatileState, OpenStream m) {
         String sentence =
                 "two leaders send messages in epoch "
@@ -81,10 +81,10 @@ final class ReplicaHandshake {
                         + volatileState.leader().get()
                         + " and "
                         + m.leader();
-        Decision refused = ReplicaRules.reject(s, m.leader(), Boundary.HANDSHAKE, sentence);
+        ReplicaDecision refused = ReplicaRules.reject(s, m.leader(), Boundary.HANDSHAKE, sentence);
         List<Action> actions = new ArrayList<>(refused.actions());
         actions.add(new Action.ReportCritical(sentence));
-        return new Decision(List.of(), actions);
+        return new ReplicaDecision(List.of(), actions);
     }
 
     /**

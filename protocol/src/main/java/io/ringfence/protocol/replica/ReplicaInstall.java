@@ -46,7 +46,7 @@ final class ReplicaInstall {
         this.diskCheck = diskCheck;
     }
 
-    Decision onOffer(ReplicaState s, VolatileState volatileState, InstallSnapshot m) {
+    ReplicaDecision onOffer(ReplicaState s, VolatileState volatileState, InstallSnapshot m) {
         if (!rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream())) {
             return ReplicaRules.reply(
                     new Response.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
@@ -76,10 +76,10 @@ final class ReplicaInstall {
             Transfer same = running.get().from(m.source());
             List<Action> actions = requestNextChunks(s, heard, same);
             actions.add(progress(s, heard, same));
-            return new Decision(List.of(), actions);
+            return new ReplicaDecision(List.of(), actions);
         }
         if (running.isPresent() && !rules.replacesTransfer(offered, running.get().snapshot())) {
-            return Decision.act(new Action.Keep(heard));
+            return ReplicaDecision.act(new Action.Keep(heard));
         }
         return startTransfer(s, heard, Transfer.start(copy(m), m.source(), heard.nowMillis()));
     }
@@ -95,7 +95,7 @@ final class ReplicaInstall {
     }
 
     /** The log already has the snapshot's entry, so the replica just acknowledges it. */
-    private Decision acknowledgeCovered(
+    private ReplicaDecision acknowledgeCovered(
             ReplicaState s, VolatileState volatileState, Snapshot offered) {
         Index known = commit(s, volatileState);
         List<Action> actions = new ArrayList<>();
@@ -106,7 +106,7 @@ final class ReplicaInstall {
             actions.addAll(snapshots.advancing(s, volatileState, known, offered.index()));
         }
         actions.add(acknowledged(s, volatileState, offered));
-        return new Decision(List.of(), actions);
+        return new ReplicaDecision(List.of(), actions);
     }
 
     private Action acknowledged(ReplicaState s, VolatileState volatileState, Snapshot at) {
@@ -121,7 +121,8 @@ final class ReplicaInstall {
                         snapshots.report(s, volatileState, true)));
     }
 
-    private Decision startTransfer(ReplicaState s, VolatileState volatileState, Transfer fresh) {
+    private ReplicaDecision startTransfer(
+            ReplicaState s, VolatileState volatileState, Transfer fresh) {
         List<Action> actions = new ArrayList<>();
         VolatileState now = volatileState.with(fresh);
         actions.add(new Action.Keep(now));
@@ -133,7 +134,7 @@ final class ReplicaInstall {
                 .ifPresent(old -> actions.add(new Action.DropSnapshot(old.id())));
         actions.add(new Action.FindChunks(fresh.snapshot()));
         actions.add(progress(s, now, fresh));
-        return new Decision(List.of(), actions);
+        return new ReplicaDecision(List.of(), actions);
     }
 
     private static Action progress(ReplicaState s, VolatileState volatileState, Transfer t) {
@@ -174,17 +175,19 @@ final class ReplicaInstall {
     }
 
     /** Like {@link #requestNextChunks}, or starts the check when all chunks are stored. */
-    private Decision advanced(ReplicaState s, VolatileState volatileState, Transfer t) {
+    private ReplicaDecision advanced(ReplicaState s, VolatileState volatileState, Transfer t) {
         List<Action> actions = requestNextChunks(s, volatileState, t);
         if (t.stage() == Transfer.Stage.CHECKING) {
             actions.add(new Action.CheckSnapshot(t.snapshot()));
         }
-        return new Decision(List.of(), actions);
+        return new ReplicaDecision(List.of(), actions);
     }
 
-    Decision onChunksFound(ReplicaState s, VolatileState volatileState, ChunksFound m) {
+    ReplicaDecision onChunksFound(ReplicaState s, VolatileState volatileState, ChunksFound m) {
         Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.FINDING);
-        return t == null ? Decision.NOTHING : advanced(s, volatileState, t.found(m.stored()));
+        return t == null
+                ? ReplicaDecision.NOTHING
+                : advanced(s, volatileState, t.found(m.stored()));
     }
 
     /** The transfer of that snapshot, if it is at that stage; null for a late message. */
@@ -195,25 +198,25 @@ final class ReplicaInstall {
     }
 
     /** Ignores a chunk of an older term's offer, or of another snapshot. */
-    Decision onFetched(ReplicaState s, VolatileState volatileState, ChunkFetched m) {
+    ReplicaDecision onFetched(ReplicaState s, VolatileState volatileState, ChunkFetched m) {
         Transfer t = awaitingTransfer(s, volatileState, m);
-        if (t == null) return Decision.NOTHING;
+        if (t == null) return ReplicaDecision.NOTHING;
         // This replica may have started or finished writing the same snapshot itself.
         if (isCovered(s, volatileState, t)) {
             return acknowledgeCovered(s, volatileState, t.snapshot());
         }
-        return Decision.act(
+        return ReplicaDecision.act(
                 new Action.Keep(
                         volatileState.with(t.fetched(m.chunk(), volatileState.nowMillis()))),
                 new Action.StoreChunk(m.snapshot(), m.chunk(), m.bytes()));
     }
 
     /** The replica retries this source until the leader names another. */
-    Decision onRefused(ReplicaState s, VolatileState volatileState, ChunkRefused m) {
+    ReplicaDecision onRefused(ReplicaState s, VolatileState volatileState, ChunkRefused m) {
         Transfer t = awaitingTransfer(s, volatileState, m);
-        if (t == null || !t.source().equals(m.from())) return Decision.NOTHING;
+        if (t == null || !t.source().equals(m.from())) return ReplicaDecision.NOTHING;
         Transfer troubled = t.withTrouble(m.reason());
-        return Decision.act(
+        return ReplicaDecision.act(
                 new Action.Keep(volatileState.with(troubled)),
                 progress(s, volatileState, troubled));
     }
@@ -228,14 +231,14 @@ final class ReplicaInstall {
         return t != null && t.asked().containsKey(m.chunk()) ? t : null;
     }
 
-    Decision onStored(ReplicaState s, VolatileState volatileState, ChunkStored m) {
+    ReplicaDecision onStored(ReplicaState s, VolatileState volatileState, ChunkStored m) {
         Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.FETCHING);
-        if (t == null || !t.storing().contains(m.chunk())) return Decision.NOTHING;
+        if (t == null || !t.storing().contains(m.chunk())) return ReplicaDecision.NOTHING;
         return advanced(s, volatileState, t.stored(m.chunk(), volatileState.nowMillis()));
     }
 
     /** Installs an intact snapshot. Otherwise all chunks are fetched again. */
-    Decision onChecked(ReplicaState s, VolatileState volatileState, SnapshotChecked m) {
+    ReplicaDecision onChecked(ReplicaState s, VolatileState volatileState, SnapshotChecked m) {
         Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.CHECKING);
         if (t == null) return diskCheck.onChecked(s, volatileState, m);
         // The entries may have arrived meanwhile, so the stored snapshot may be this replica's own.
@@ -252,7 +255,7 @@ final class ReplicaInstall {
         return rules.covers(s, commit(s, volatileState), t.snapshot().at());
     }
 
-    private Decision restartTransfer(
+    private ReplicaDecision restartTransfer(
             ReplicaState s, VolatileState volatileState, Transfer t, String flaw) {
         Transfer fresh = restarted(volatileState, t).withTrouble(flaw);
         List<Action> actions = new ArrayList<>();
@@ -260,9 +263,9 @@ final class ReplicaInstall {
         actions.add(
                 new Action.Report("the snapshot " + t.snapshot().id() + " is refused: " + flaw));
         actions.add(new Action.DropSnapshot(t.snapshot().id()));
-        Decision begun = startTransfer(s, without, fresh);
+        ReplicaDecision begun = startTransfer(s, without, fresh);
         actions.addAll(begun.actions());
-        return new Decision(List.of(), actions);
+        return new ReplicaDecision(List.of(), actions);
     }
 
     /** Restarts the transfer, which will find the chunks that are already stored. */
@@ -270,7 +273,8 @@ final class ReplicaInstall {
         return Transfer.start(t.snapshot(), t.source(), volatileState.nowMillis());
     }
 
-    private Decision install(ReplicaState s, VolatileState volatileState, Snapshot snapshot) {
+    private ReplicaDecision install(
+            ReplicaState s, VolatileState volatileState, Snapshot snapshot) {
         List<Event> events = new ArrayList<>();
         events.add(new Event.SnapshotInstalled(snapshot));
         ReplicaState after = ReplicaRules.fold(s, events);
@@ -290,7 +294,7 @@ final class ReplicaInstall {
         actions.add(new Action.Restore(snapshot));
         actions.add(snapshots.drop(after, now, snapshot.index()));
         actions.add(acknowledged(after, now, snapshot));
-        return new Decision(events, actions);
+        return new ReplicaDecision(events, actions);
     }
 
     /** Requests overdue chunks again. */

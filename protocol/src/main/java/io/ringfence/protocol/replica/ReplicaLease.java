@@ -23,7 +23,7 @@ final class ReplicaLease {
         this.leaseMillis = leaseMillis;
     }
 
-    Decision on(ReplicaState s, VolatileState volatileState, HoldVote m) {
+    ReplicaDecision on(ReplicaState s, VolatileState volatileState, HoldVote m) {
         if (m.millis() == 0) return release(volatileState, m.leader());
         if (!rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream())) {
             return ReplicaRules.reply(
@@ -38,7 +38,7 @@ final class ReplicaLease {
                             + " ms";
             return ReplicaRules.reject(s, m.leader(), Boundary.LEASE, reason);
         }
-        return Decision.act(
+        return ReplicaDecision.act(
                 new Action.Keep(volatileState.withVoteHold(VoteHold.to(m.leader()))),
                 new Action.Reply(
                         new Response.VoteHeld(
@@ -46,10 +46,10 @@ final class ReplicaLease {
     }
 
     /** The old leader confirms that it serves no more lease reads. */
-    private static Decision release(VolatileState volatileState, LeaderId leader) {
+    private static ReplicaDecision release(VolatileState volatileState, LeaderId leader) {
         boolean ours = volatileState.voteHold().to().equals(Optional.of(leader));
-        if (!ours) return Decision.NOTHING;
-        return Decision.act(new Action.Keep(volatileState.withVoteHold(VoteHold.NONE)));
+        if (!ours) return ReplicaDecision.NOTHING;
+        return ReplicaDecision.act(new Action.Keep(volatileState.withVoteHold(VoteHold.NONE)));
     }
 
     boolean isEnabled() {

@@ -25,19 +25,19 @@ final class ReplicaRestore {
     }
 
     /** The state machine continues from its snapshot, and applies the committed entries. */
-    Decision onRecovered(ReplicaState s, VolatileState volatileState) {
+    ReplicaDecision onRecovered(ReplicaState s, VolatileState volatileState) {
         if (s.snapshot().isPresent()) {
             List<Action> actions = new ArrayList<>();
             actions.add(new Action.Keep(markRestoring(s, volatileState)));
             actions.addAll(restoring(s, volatileState, s.commitIndex()));
-            return new Decision(List.of(), actions);
+            return new ReplicaDecision(List.of(), actions);
         }
         if (s.pendingFirstEntry().isPresent()) {
-            return new Decision(
+            return new ReplicaDecision(
                     List.of(), GroupRecovery.writeInitialState(s, s.pendingFirstEntry().get()));
         }
         boolean idle = s.commitIndex().equals(Index.ZERO);
-        return new Decision(
+        return new ReplicaDecision(
                 List.of(), idle ? List.of() : snapshots.applying(s, Index.ZERO, s.commitIndex()));
     }
 
@@ -80,11 +80,11 @@ final class ReplicaRestore {
     }
 
     /** Compacted entries are lost on this replica, unless it has a previous snapshot. */
-    Decision onLost(ReplicaState s, VolatileState volatileState, SnapshotLost m) {
+    ReplicaDecision onLost(ReplicaState s, VolatileState volatileState, SnapshotLost m) {
         boolean own = s.snapshot().map(Snapshot::id).equals(Optional.of(m.snapshot()));
         // If a rebuild has started, the lost snapshot came from it, so the rebuild has to restart.
         boolean known = s.recovery().quarantine().isPresent() && !s.recovery().started();
-        if (!own || known) return Decision.NOTHING;
+        if (!own || known) return ReplicaDecision.NOTHING;
         if (s.snapshots().before().isEmpty()) {
             return ReplicaRules.quarantine(volatileState, lost(s, m));
         }
@@ -92,7 +92,7 @@ final class ReplicaRestore {
     }
 
     /** Drops all references to the damaged snapshot, and restores the previous one. */
-    private Decision fallBack(ReplicaState s, VolatileState volatileState, SnapshotLost m) {
+    private ReplicaDecision fallBack(ReplicaState s, VolatileState volatileState, SnapshotLost m) {
         List<Event> events = List.of(new Event.SnapshotRefused(m.snapshot(), m.reason()));
         ReplicaState after = ReplicaRules.fold(s, events);
         VolatileState unpinned =
@@ -112,7 +112,7 @@ final class ReplicaRestore {
                                 + ", is tried"));
         // Entries committed since startup were waiting for the restore that failed.
         actions.addAll(restoring(after, now, commit(s, volatileState)));
-        return new Decision(events, actions);
+        return new ReplicaDecision(events, actions);
     }
 
     private static Index commit(ReplicaState s, VolatileState volatileState) {
@@ -141,9 +141,9 @@ final class ReplicaRestore {
     }
 
     /** Queues a fingerprint for the leader, or quarantines if it contradicts a refused snapshot. */
-    Decision onFingerprint(ReplicaState s, VolatileState volatileState, FingerprintTaken m) {
+    ReplicaDecision onFingerprint(ReplicaState s, VolatileState volatileState, FingerprintTaken m) {
         // Reports from before the quarantine no longer count.
-        if (!s.takesSnapshots()) return Decision.NOTHING;
+        if (!s.takesSnapshots()) return ReplicaDecision.NOTHING;
         Optional<String> difference = snapshots.difference(s, m.fingerprint());
         if (difference.isPresent()) return ReplicaRules.quarantine(volatileState, difference.get());
         List<Action> actions = new ArrayList<>();
@@ -151,6 +151,6 @@ final class ReplicaRestore {
         if (ReplicaSnapshots.isApplySuspended(s, volatileState)) {
             actions.addAll(retakeSnapshot(s, commit(s, volatileState)));
         }
-        return new Decision(List.of(), actions);
+        return new ReplicaDecision(List.of(), actions);
     }
 }

@@ -109,8 +109,8 @@ public final class ReplicaRules {
     }
 
     /** Decides on one message: the events to write, and the actions after that. */
-    public Decision on(ReplicaState state, VolatileState volatileState, Message message) {
-        Decision decision = decide(state, volatileState, message);
+    public ReplicaDecision on(ReplicaState state, VolatileState volatileState, Message message) {
+        ReplicaDecision decision = decide(state, volatileState, message);
         Index commit = state.commitIndex().max(volatileState.commitIndex());
         for (Event event : decision.events()) {
             Optional<Discarded> gone = Discarded.by(event, state, commit);
@@ -124,14 +124,15 @@ public final class ReplicaRules {
      * Decides on several messages in order, as if the events of each were durable before the next.
      * A single write then covers all of them.
      */
-    public Decision on(ReplicaState state, VolatileState volatileState, List<Message> messages) {
+    public ReplicaDecision on(
+            ReplicaState state, VolatileState volatileState, List<Message> messages) {
         if (messages.size() == 1) return on(state, volatileState, messages.get(0));
         List<Event> events = new ArrayList<>();
         List<Action> actions = new ArrayList<>();
         ReplicaState folded = state;
         VolatileState known = volatileState;
         for (Message message : messages) {
-            Decision decision = on(folded, known, message);
+            ReplicaDecision decision = on(folded, known, message);
             folded = fold(folded, decision.events());
             for (Action action : decision.actions()) {
                 if (action instanceof Action.Keep keep) known = keep.volatileState();
@@ -139,7 +140,7 @@ public final class ReplicaRules {
             events.addAll(decision.events());
             actions.addAll(decision.actions());
         }
-        return new Decision(events, actions);
+        return new ReplicaDecision(events, actions);
     }
 
     /**
@@ -176,7 +177,8 @@ public final class ReplicaRules {
         return snapshots.relieving(state, volatileState, applied, urgent);
     }
 
-    private Decision decide(ReplicaState state, VolatileState volatileState, Message message) {
+    private ReplicaDecision decide(
+            ReplicaState state, VolatileState volatileState, Message message) {
         if (message instanceof Start m) return onStart(state, m);
         if (message instanceof Tick m) {
             return onTick(state, lease.onTick(volatileState.at(m.nowMillis())));
@@ -192,7 +194,7 @@ public final class ReplicaRules {
         throw new AssertionError("no rule of a replica for " + message);
     }
 
-    private Decision onChunk(
+    private ReplicaDecision onChunk(
             ReplicaState s, VolatileState volatileState, SnapshotChunkMessage message) {
         if (message instanceof SnapshotChunkMessage.FetchChunk m) {
             return snapshots.onFetchChunk(s, volatileState, m);
@@ -206,7 +208,7 @@ public final class ReplicaRules {
         throw new AssertionError("no rule of a replica for " + message);
     }
 
-    private Decision onLocal(ReplicaState s, VolatileState volatileState, Local message) {
+    private ReplicaDecision onLocal(ReplicaState s, VolatileState volatileState, Local message) {
         if (message instanceof Local.Recovered) return restore.onRecovered(s, volatileState);
         if (message instanceof Local.FoundAnew m) return GroupRecovery.on(s, m);
         if (message instanceof Local.RestoreBackup m) return GroupRecovery.on(s, m);
@@ -227,20 +229,20 @@ public final class ReplicaRules {
         throw new AssertionError("no rule of a replica for " + message);
     }
 
-    private static Decision onHalted(VolatileState volatileState, MachineMessage.Halted m) {
-        return Decision.act(
+    private static ReplicaDecision onHalted(VolatileState volatileState, MachineMessage.Halted m) {
+        return ReplicaDecision.act(
                 new Action.Keep(volatileState.halted(m.reason())), new Action.Report(m.reason()));
     }
 
-    private Decision onTick(ReplicaState s, VolatileState volatileState) {
+    private ReplicaDecision onTick(ReplicaState s, VolatileState volatileState) {
         List<Action> actions = new ArrayList<>(snapshots.onTick(s, volatileState));
         Action.Keep kept = (Action.Keep) actions.get(0);
         actions.addAll(install.onTick(s, kept.volatileState()));
-        return new Decision(List.of(), actions);
+        return new ReplicaDecision(List.of(), actions);
     }
 
     /** Every message from a leader passes the term check here. */
-    private Decision onLeader(ReplicaState s, VolatileState volatileState, FromLeader m) {
+    private ReplicaDecision onLeader(ReplicaState s, VolatileState volatileState, FromLeader m) {
         TermFence.Verdict verdict = rules.classify(s, m.boundary(), m.term());
         if (verdict instanceof TermFence.Fenced fenced) return fence(s, m, fenced);
         if (m instanceof RequestVote vote) return onRequestVote(s, volatileState, vote);
@@ -250,7 +252,7 @@ public final class ReplicaRules {
         return admitted(fold(s, adopted), volatileState, m).after(adopted);
     }
 
-    private Decision admitted(ReplicaState s, VolatileState volatileState, FromLeader m) {
+    private ReplicaDecision admitted(ReplicaState s, VolatileState volatileState, FromLeader m) {
         if (m instanceof Append append) return this.append.on(s, volatileState, append);
         if (m instanceof OpenStream open) return handshake.on(s, volatileState, open);
         if (m instanceof InstallSnapshot offer) return install.onOffer(s, volatileState, offer);
@@ -261,20 +263,21 @@ public final class ReplicaRules {
         throw new AssertionError("no rule of a replica for " + m);
     }
 
-    private static Decision fence(ReplicaState s, FromLeader m, TermFence.Fenced fenced) {
+    private static ReplicaDecision fence(ReplicaState s, FromLeader m, TermFence.Fenced fenced) {
         return reply(
                 new Response.Fenced(
                         s.standing(), s.term(), m.leader(), fenced.boundary(), fenced.stale()));
     }
 
-    private Decision onStart(ReplicaState s, Start m) {
+    private ReplicaDecision onStart(ReplicaState s, Start m) {
         // Only a replica with an empty journal gets a new incarnation.
-        if (s.incarnation().isPresent()) return Decision.NOTHING;
-        return new Decision(List.of(new Event.Started(Incarnation.first(m.nonce()))), List.of());
+        if (s.incarnation().isPresent()) return ReplicaDecision.NOTHING;
+        return new ReplicaDecision(
+                List.of(new Event.Started(Incarnation.first(m.nonce()))), List.of());
     }
 
     /** A pre-vote never writes and never changes a term. */
-    private Decision onProbe(ReplicaState s, VolatileState volatileState, Probe m) {
+    private ReplicaDecision onProbe(ReplicaState s, VolatileState volatileState, Probe m) {
         Optional<String> incompatible = incompatibility(s, m.roster(), m.changes());
         Optional<String> obstacle = incompatible.or(() -> GroupRecovery.whyNotReady(s));
         if (obstacle.isPresent()) return reject(s, m.asker(), Boundary.VOTE, obstacle.get());
@@ -295,15 +298,15 @@ public final class ReplicaRules {
      * Stops waiting for a leader whose node was removed. This is only a hint: if it is wrong, a
      * live leader is disturbed until its next message arrives. Only votes decide leadership.
      */
-    private Decision onLeaderNodeLost(
+    private ReplicaDecision onLeaderNodeLost(
             VolatileState volatileState, MembershipMessage.LeaderNodeLost m) {
         boolean ours =
                 volatileState
                         .leader()
                         .filter(l -> l.replica().equals(m.localReplica()))
                         .isPresent();
-        if (!ours) return Decision.NOTHING;
-        return Decision.act(new Action.Keep(volatileState.backdated(electionTimeoutMillis)));
+        if (!ours) return ReplicaDecision.NOTHING;
+        return ReplicaDecision.act(new Action.Keep(volatileState.backdated(electionTimeoutMillis)));
     }
 
     /** The leader of the current term, if a message from it arrived within the election timeout. */
@@ -316,7 +319,8 @@ public final class ReplicaRules {
     }
 
     /** A replica votes at most once per term, and persists that before responding (Raft §5.2). */
-    private Decision onRequestVote(ReplicaState s, VolatileState volatileState, RequestVote m) {
+    private ReplicaDecision onRequestVote(
+            ReplicaState s, VolatileState volatileState, RequestVote m) {
         boolean newer = m.term().isAfter(s.term());
         boolean again = !newer && s.vote().equals(Optional.of(m.leader()));
         Optional<LeaderId> holder =
@@ -349,7 +353,7 @@ public final class ReplicaRules {
                 .after(again ? List.of() : rules.recordVote(m.term(), m.leader()));
     }
 
-    private Decision grant(ReplicaState s, VolatileState volatileState, RequestVote m) {
+    private ReplicaDecision grant(ReplicaState s, VolatileState volatileState, RequestVote m) {
         return reply(
                 new Response.Granted(
                         s.standing(),
@@ -359,7 +363,8 @@ public final class ReplicaRules {
                         s.snapshot(),
                         s.commitIndex(),
                         s.founding(),
-                        members(s, volatileState)));
+                        members(s, volatileState),
+                        Optional.empty()));
     }
 
     /** Empty unless the membership has changed, because older releases cannot read this field. */
@@ -405,7 +410,7 @@ public final class ReplicaRules {
     }
 
     /** A bootstrap is provisional while the log is empty; a newer one supersedes it. */
-    private Decision onFound(ReplicaState s, Found m) {
+    private ReplicaDecision onFound(ReplicaState s, Found m) {
         if (!rules.acceptsFounding(s, m)) {
             String reason =
                     "a bootstrap is accepted only in the term of its vote, by the incarnation it"
@@ -428,13 +433,16 @@ public final class ReplicaRules {
     }
 
     /** The leader compared digests, and this replica differs from a majority. */
-    private Decision onQuarantine(ReplicaState s, VolatileState volatileState, Quarantine m) {
+    private ReplicaDecision onQuarantine(
+            ReplicaState s, VolatileState volatileState, Quarantine m) {
         if (!rules.streamIsOpen(volatileState, m.leader(), m.term(), m.stream())) {
             return reply(
                     new Response.StreamUnknown(s.standing(), s.term(), m.leader(), m.stream()));
         }
         Standing me = s.standing();
-        if (!m.of().map(me.incarnation()::equals).orElse(me.isVoter())) return Decision.NOTHING;
+        if (!m.of().map(me.incarnation()::equals).orElse(me.isVoter())) {
+            return ReplicaDecision.NOTHING;
+        }
         VolatileState judged = volatileState.withVerdict();
         if (!rules.staysOut(judged.verdicts())) return quarantine(judged, m.reason());
         return quarantine(
@@ -445,7 +453,7 @@ public final class ReplicaRules {
     }
 
     /** Durably marks a damaged replica as recovering, so that its responses no longer count. */
-    static Decision quarantine(VolatileState volatileState, String reason) {
+    static ReplicaDecision quarantine(VolatileState volatileState, String reason) {
         return quarantine(volatileState, new Event.Quarantined(reason));
     }
 
@@ -455,7 +463,7 @@ public final class ReplicaRules {
      *
      * @param conflict the leader's entry at the index where the logs differ
      */
-    static Decision contradicted(
+    static ReplicaDecision contradicted(
             ReplicaState s, VolatileState volatileState, EntryId conflict, Index commit) {
         String contradiction =
                 "entry "
@@ -476,9 +484,10 @@ public final class ReplicaRules {
         return quarantine(volatileState, new Event.Quarantined(contradiction + lost, true));
     }
 
-    private static Decision quarantine(VolatileState volatileState, Event.Quarantined event) {
+    private static ReplicaDecision quarantine(
+            VolatileState volatileState, Event.Quarantined event) {
         String reason = event.reason();
-        return new Decision(
+        return new ReplicaDecision(
                 List.of(event),
                 List.of(
                         new Action.Keep(volatileState.withoutLeader()),
@@ -491,11 +500,12 @@ public final class ReplicaRules {
         return folded;
     }
 
-    static Decision reply(Response response) {
-        return Decision.act(new Action.Reply(response));
+    static ReplicaDecision reply(Response response) {
+        return ReplicaDecision.act(new Action.Reply(response));
     }
 
-    static Decision reject(ReplicaState s, LeaderId leader, Boundary boundary, String reason) {
+    static ReplicaDecision reject(
+            ReplicaState s, LeaderId leader, Boundary boundary, String reason) {
         return reply(new Response.Refused(s.standing(), s.term(), leader, boundary, reason));
     }
 }

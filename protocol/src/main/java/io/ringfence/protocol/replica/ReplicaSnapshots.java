@@ -73,7 +73,7 @@ final class ReplicaSnapshots {
      * stays until the previous one proves intact.
      */
     static boolean isApplySuspended(ReplicaState s, VolatileState volatileState) {
-        return volatileState.untold().restoring() && s.snapshots().refused().isPresent();
+        return volatileState.unreported().restoring() && s.snapshots().refused().isPresent();
     }
 
     /** Like {@link #applying}, and retakes the refused snapshot at {@code to}. */
@@ -136,27 +136,27 @@ final class ReplicaSnapshots {
     }
 
     /** Records a written snapshot with an event, which may also compact the log. */
-    Decision onWritten(ReplicaState s, VolatileState volatileState, SnapshotWritten m) {
+    ReplicaDecision onWritten(ReplicaState s, VolatileState volatileState, SnapshotWritten m) {
         Snapshot taken = m.snapshot();
         if (s.pendingFirstEntry().equals(Optional.of(taken.at()))) {
-            Decision begun = GroupRecovery.onInitialStateWritten(taken);
+            ReplicaDecision begun = GroupRecovery.onInitialStateWritten(taken);
             ReplicaState after = ReplicaRules.fold(s, begun.events());
             List<Action> actions = new ArrayList<>(begun.actions());
             actions.add(drop(after, volatileState, taken.index()));
-            return new Decision(begun.events(), actions);
+            return new ReplicaDecision(begun.events(), actions);
         }
         boolean newer =
                 s.snapshot().isEmpty() || s.snapshot().get().index().isBefore(taken.index());
         // A rebuild may have started meanwhile, and dropped the log behind this snapshot.
         if (!newer || !s.takesSnapshots() || !s.log().holds(taken.at())) {
-            return Decision.act(drop(s, volatileState, taken.index()));
+            return ReplicaDecision.act(drop(s, volatileState, taken.index()));
         }
         Optional<String> difference = difference(s, taken.fingerprint());
         if (difference.isPresent()) {
-            Decision damaged = ReplicaRules.quarantine(volatileState, difference.get());
+            ReplicaDecision damaged = ReplicaRules.quarantine(volatileState, difference.get());
             List<Action> actions = new ArrayList<>(damaged.actions());
             actions.add(drop(s, volatileState.withoutLeader(), taken.index()));
-            return new Decision(damaged.events(), actions);
+            return new ReplicaDecision(damaged.events(), actions);
         }
         Index cut =
                 SnapshotPositions.compactionIndex(
@@ -165,7 +165,7 @@ final class ReplicaSnapshots {
         Snapshot recorded = taken.withCopyOf(copyOf(s, volatileState));
         List<Event> events = List.of(new Event.SnapshotTaken(recorded, base));
         ReplicaState after = ReplicaRules.fold(s, events);
-        return new Decision(
+        return new ReplicaDecision(
                 events,
                 List.of(
                         new Action.Keep(volatileState.withNewSnapshot()),
@@ -222,7 +222,7 @@ final class ReplicaSnapshots {
     }
 
     /** Chunks are content-addressed, so any replica may fetch them, in any term. */
-    Decision onFetchChunk(ReplicaState s, VolatileState volatileState, FetchChunk m) {
+    ReplicaDecision onFetchChunk(ReplicaState s, VolatileState volatileState, FetchChunk m) {
         boolean held =
                 s.snapshots().ids().contains(m.snapshot())
                         || volatileState
@@ -230,12 +230,12 @@ final class ReplicaSnapshots {
                                 .filter(l -> l.snapshots().contains(m.snapshot()))
                                 .isPresent();
         if (held && s.standing().isVoter()) {
-            return Decision.act(
+            return ReplicaDecision.act(
                     new Action.Keep(volatileState.pinning(m.from(), m.snapshot())),
                     new Action.SendChunk(m));
         }
         String reason = s.replica() + " does not hold the snapshot " + m.snapshot();
-        return Decision.act(
+        return ReplicaDecision.act(
                 new Action.SendChunkMessage(
                         m.from(),
                         new SnapshotChunkMessage.ChunkRefused(
@@ -249,7 +249,7 @@ final class ReplicaSnapshots {
 
     Report report(ReplicaState s, VolatileState volatileState, boolean heartbeat) {
         if (!s.standing().isVoter()) return recoveringReport(s, volatileState);
-        VolatileState.PendingReport pending = volatileState.untold();
+        VolatileState.PendingReport pending = volatileState.unreported();
         List<Fingerprint> fingerprints = new ArrayList<>(pending.fingerprints());
         // The previous snapshot may be the only one that this replica shares with the others.
         if (pending.snapshot()) {

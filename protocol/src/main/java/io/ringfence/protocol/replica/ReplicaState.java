@@ -99,32 +99,6 @@ public record ReplicaState(
         ReplicaInvariants.checkState(this);
     }
 
-    /** For a replica that did not join later. */
-    public ReplicaState(
-            ReplicaId replica,
-            Optional<Incarnation> incarnation,
-            Optional<Founding> founding,
-            Optional<Incarnation> admitted,
-            Recovery recovery,
-            Term term,
-            Optional<LeaderId> vote,
-            Log log,
-            Index commitIndex,
-            KeptSnapshots snapshots) {
-        this(
-                replica,
-                incarnation,
-                founding,
-                admitted,
-                EntryId.ZERO,
-                recovery,
-                term,
-                vote,
-                log,
-                commitIndex,
-                snapshots);
-    }
-
     /** A replica before its first event. */
     public static ReplicaState blank(ReplicaId replica) {
         return new ReplicaState(
@@ -132,6 +106,7 @@ public record ReplicaState(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                EntryId.ZERO,
                 Recovery.NONE,
                 Term.ZERO,
                 Optional.empty(),

@@ -445,6 +445,11 @@ public class SafetyRules {
         return appendedBefore;
     }
 
+    /** Requests that already wait are not held any longer, so that none can starve (ADR 0068). */
+    public boolean mayHold(boolean requestsWait) {
+        return !requestsWait;
+    }
+
     /** A leader appends no command to a log that has reached its limit (ADR 0063). */
     public Optional<Rejection> heedsLogLimit(Optional<Rejection> full) {
         return full;

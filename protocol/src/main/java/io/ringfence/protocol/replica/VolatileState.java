@@ -25,7 +25,7 @@ import java.util.function.Predicate;
  * @param term of that leader
  * @param heardAtMillis when that leader's last message arrived, on the actor's monotonic clock
  * @param transfer the snapshot that is being received
- * @param untold what has yet to be reported to the leader
+ * @param unreported what has yet to be reported to the leader
  * @param skipping which snapshots the replica skips at present
  * @param logLimit how large its log may become at present
  * @param confirmed the copied snapshot that a quorum has confirmed since it was recorded
@@ -43,7 +43,7 @@ public record VolatileState(
         long heardAtMillis,
         long nowMillis,
         Optional<Transfer> transfer,
-        PendingReport untold,
+        PendingReport unreported,
         Optional<SnapshotPins> snapshotPins,
         VoteHold voteHold,
         SnapshotSkipping skipping,
@@ -52,7 +52,21 @@ public record VolatileState(
         int verdicts) {
     /** After a restart. */
     public static final VolatileState NONE =
-            new VolatileState(Optional.empty(), Term.ZERO, StreamId.NONE, Index.ZERO, 0, 0);
+            new VolatileState(
+                    Optional.empty(),
+                    Term.ZERO,
+                    StreamId.NONE,
+                    Index.ZERO,
+                    0,
+                    0,
+                    Optional.empty(),
+                    PendingReport.NONE,
+                    Optional.empty(),
+                    VoteHold.FORGOTTEN,
+                    SnapshotSkipping.NONE,
+                    LogLimit.NONE,
+                    Optional.empty(),
+                    0);
 
     private static final int FINGERPRINTS_MAX = 8;
 
@@ -91,30 +105,6 @@ public record VolatileState(
         }
     }
 
-    VolatileState(
-            Optional<LeaderId> leader,
-            Term term,
-            StreamId stream,
-            Index commitIndex,
-            long heardAtMillis,
-            long nowMillis) {
-        this(
-                leader,
-                term,
-                stream,
-                commitIndex,
-                heardAtMillis,
-                nowMillis,
-                Optional.empty(),
-                PendingReport.NONE,
-                Optional.empty(),
-                VoteHold.FORGOTTEN,
-                SnapshotSkipping.NONE,
-                LogLimit.NONE,
-                Optional.empty(),
-                0);
-    }
-
     public VolatileState at(long now) {
         return VolatileStateBuilder.builder(this).nowMillis(now).build();
     }
@@ -133,7 +123,10 @@ public record VolatileState(
 
     /** A new stream cancels any transfer. Its stored chunks will be found again. */
     VolatileState opened(LeaderId by, Term in, StreamId as, Index commit) {
-        return with(untold.now(untold.fingerprints(), true, untold.restoring()).with(DiskCheck.DUE))
+        return with(
+                        unreported
+                                .now(unreported.fingerprints(), true, unreported.restoring())
+                                .with(DiskCheck.DUE))
                 .leader(Optional.of(by))
                 .term(in)
                 .stream(as)
@@ -158,7 +151,7 @@ public record VolatileState(
 
     /** A quarantine closes the stream, and invalidates the commit index. */
     VolatileState withoutLeader() {
-        return with(untold.now(List.of(), true, false).with(DiskCheck.DUE))
+        return with(unreported.now(List.of(), true, false).with(DiskCheck.DUE))
                 .leader(Optional.empty())
                 .stream(StreamId.NONE)
                 .commitIndex(Index.ZERO)
@@ -201,57 +194,57 @@ public record VolatileState(
 
     /** Queues a fingerprint for the leader, and drops the oldest if the queue is full. */
     VolatileState withFingerprint(Fingerprint fingerprint) {
-        List<Fingerprint> more = new ArrayList<>(untold.fingerprints());
+        List<Fingerprint> more = new ArrayList<>(unreported.fingerprints());
         if (more.size() == FINGERPRINTS_MAX) more.remove(0);
         more.add(fingerprint);
         // A fingerprint also ends a halt: a snapshot took the state machine past that entry.
         PendingReport now =
                 new PendingReport(
                         List.copyOf(more),
-                        untold.snapshot(),
+                        unreported.snapshot(),
                         false,
                         Optional.empty(),
-                        untold.check());
+                        unreported.check());
         return with(now).build();
     }
 
     /** Marks that the newest snapshot changed, and has to be reported. */
     VolatileState withNewSnapshot() {
-        return with(untold.now(untold.fingerprints(), true, false)).build();
+        return with(unreported.now(unreported.fingerprints(), true, false)).build();
     }
 
     VolatileState reported() {
-        return with(untold.reported()).build();
+        return with(unreported.reported()).build();
     }
 
     /** Marks the state as being restored. The next fingerprint clears the mark. */
     VolatileState restoring() {
-        return with(untold.now(untold.fingerprints(), true, true)).build();
+        return with(unreported.now(unreported.fingerprints(), true, true)).build();
     }
 
     VolatileState with(DiskCheck now) {
-        return untold.check() == now ? this : with(untold.with(now)).build();
+        return unreported.check() == now ? this : with(unreported.with(now)).build();
     }
 
     /** Whether the newest snapshot was read from the disk since the stream was opened. */
     public boolean isDiskChecked() {
-        return untold.check() == DiskCheck.PASSED;
+        return unreported.check() == DiskCheck.PASSED;
     }
 
     VolatileState halted(String reason) {
         PendingReport now =
                 new PendingReport(
-                        untold.fingerprints(),
-                        untold.snapshot(),
-                        untold.restoring(),
+                        unreported.fingerprints(),
+                        unreported.snapshot(),
+                        unreported.restoring(),
                         Optional.of(reason),
-                        untold.check());
+                        unreported.check());
         return with(now).build();
     }
 
     /** Why the state machine has halted; empty while it runs. */
     public Optional<String> halted() {
-        return untold.halted();
+        return unreported.halted();
     }
 
     VolatileState pinning(ReplicaId reader, SnapshotId snapshot) {
@@ -269,7 +262,7 @@ public record VolatileState(
     }
 
     private VolatileStateBuilder with(PendingReport now) {
-        return VolatileStateBuilder.builder(this).untold(now);
+        return VolatileStateBuilder.builder(this).unreported(now);
     }
 
     /** Whether that is the open stream of the current leader, as far as this replica knows. */

@@ -4,7 +4,10 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
@@ -32,18 +35,13 @@ public record DecidingState<S>(
         PendingEffects effects,
         long stepsMillis)
         implements SpeculativeState {
-    /** Without timers and clock steps, and with empty outboxes. */
-    public DecidingState(Decider<S> machine, S state, Sessions sessions, int format) {
-        this(machine, state, sessions, format, PendingEffects.NONE, 0);
-    }
-
     /** Decides on commands. It need not be deterministic, because no replica repeats a decision. */
     public interface Decider<S> {
         /**
          * @param command an entry that was never appended; its content is a {@link Content.Command}
          * @param format the data format in which the events and the reply are encoded
          */
-        Decision<S> decide(S state, Entry command, int version, int format);
+        EncodedDecision<S> decide(S state, Entry command, int version, int format);
 
         /** Converts the state when the group leaves the first data format, as replicas do. */
         default DecidingState<S> upgraded(DecidingState<S> ahead) {
@@ -56,9 +54,9 @@ public record DecidingState<S>(
         }
 
         /** Decides on a due timer. A rejection postpones the timer. The reply is dropped. */
-        default Decision<S> onTimer(
+        default EncodedDecision<S> onTimer(
                 S state, String key, EntryId id, long stampMillis, int version, int format) {
-            return Decision.refused("the state machine has no timers", state);
+            return EncodedDecision.refused("the state machine has no timers", state);
         }
 
         /** What the state machine says about the command, if anything. Never throws. */
@@ -90,51 +88,22 @@ public record DecidingState<S>(
         }
     }
 
-    /**
-     * The result of a command.
-     *
-     * @param after the state after all its events
-     * @param decoded the events, for {@link Entry#attachDecoded}
-     */
-    public record Decision<S>(
-            List<Payload> events,
-            Payload reply,
-            Optional<String> refusal,
-            S after,
-            List<?> decoded,
-            EntryEffects effects) {
-        /** Without effects. */
-        public Decision(
-                List<Payload> events,
-                Payload reply,
-                Optional<String> refusal,
-                S after,
-                List<?> decoded) {
-            this(events, reply, refusal, after, decoded, EntryEffects.NONE);
-        }
-
-        /** A rejection, which leaves the state unchanged. */
-        public static <S> Decision<S> refused(String why, S state) {
-            return new Decision<>(List.of(), Payload.EMPTY, Optional.of(why), state, List.of());
-        }
-    }
-
     /** An acknowledgement is either an entry or a rejection. */
     public sealed interface Acknowledged {
-        record Accepted(Decided decided) implements Acknowledged {}
+        record Accepted(Prepared prepared) implements Acknowledged {}
 
         /** The command was rejected, so the event stays in its outbox. */
         record Rejected(String why) implements Acknowledged {}
     }
 
     @Override
-    public Decided decide(Entry command, int version, int format) {
+    public Prepared decide(Entry command, int version, int format) {
         return once(command, () -> checked(machine.decide(state, command, version, format), ""));
     }
 
     @Override
     @SuppressWarnings("unchecked") // this state made the decision
-    public Growth growth(Payload command, Decided decided, int format) {
+    public Growth growth(Payload command, Prepared decided, int format) {
         Content.Decided content = (Content.Decided) decided.entry().content();
         // A retry, a rejection by the state machine, or a reply alone.
         if (content.events().isEmpty() && content.effects().scheduled().isEmpty()) {
@@ -155,11 +124,11 @@ public record DecidingState<S>(
     }
 
     /** Rejects the command, as if the state machine had done so. */
-    public Decided refuse(Entry command, String why) {
-        return once(command, () -> Decision.refused(why, state));
+    public Prepared refuse(Entry command, String why) {
+        return once(command, () -> EncodedDecision.refused(why, state));
     }
 
-    private Decided once(Entry command, Supplier<Decision<S>> deciding) {
+    private Prepared once(Entry command, Supplier<EncodedDecision<S>> deciding) {
         InSession session = ((Content.Command) command.content()).session().orElse(null);
         if (session == null) return decided(command, deciding.get(), sessions, Optional.empty());
         Sessions.Verdict verdict = sessions.admit(session, steadyMillis(command));
@@ -170,37 +139,47 @@ public record DecidingState<S>(
         Content none =
                 new Content.Decided(
                         List.of(), Payload.EMPTY, Optional.empty(), Optional.of(session));
-        return new Decided(with(command, none), with(state, verdict.after()));
+        return new Prepared(with(command, none), with(state, verdict.after()));
     }
 
-    private Decided decided(
-            Entry command, Decision<S> decision, Sessions admitted, Optional<InSession> session) {
+    private Prepared decided(
+            Entry command,
+            EncodedDecision<S> decision,
+            Sessions admitted,
+            Optional<InSession> session) {
         Content.Decided content =
                 new Content.Decided(
                         decision.events(),
                         decision.reply(),
                         decision.refusal(),
                         session,
-                        recorded(decision.effects()));
+                        recorded(decision.effects()),
+                        ((Content.Command) command.content()).metadata(),
+                        commandType(decision));
         Remembered what = Remembered.of(command.id(), content);
         Sessions after = session.map(s -> admitted.remember(s, what)).orElse(admitted);
         return appended(command.id(), command.stampMillis(), content, decision, after);
+    }
+
+    private String commandType(EncodedDecision<S> decision) {
+        return format < Metadata.FORMAT ? "" : decision.commandType();
     }
 
     private EntryEffects recorded(EntryEffects decided) {
         return effects.effective(decided).in(format, machine.origin());
     }
 
-    private Decided appended(
+    private Prepared appended(
             EntryId id,
             long stampMillis,
             Content.Decided content,
-            Decision<S> decision,
+            EncodedDecision<S> decision,
             Sessions after) {
         Entry entry = Entry.of(id, stampMillis, content).attachDecoded(decision.decoded());
         PendingEffects pending =
-                effects.after(id, stampMillis, content.events(), content.effects());
-        return new Decided(
+                effects.after(
+                        id, stampMillis, content.events(), content.effects(), content.metadata());
+        return new Prepared(
                 entry,
                 new DecidingState<>(
                         machine, decision.after(), after, format, pending, stepsMillis));
@@ -211,12 +190,15 @@ public record DecidingState<S>(
      *
      * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain
      */
-    private Decision<S> checked(Decision<S> decision, String exempt) {
+    private EncodedDecision<S> checked(EncodedDecision<S> decision, String exempt) {
         List<String> outboxes = decision.effects().outboxes();
         if (outboxes.isEmpty()) return decision;
         return machine.limits()
                 .outboxRefusal(effects, outboxes, exempt)
-                .map(why -> Decision.refused(why, state))
+                .map(
+                        why ->
+                                EncodedDecision.refused(why, state)
+                                        .withCommandType(decision.commandType()))
                 .orElse(decision);
     }
 
@@ -238,21 +220,21 @@ public record DecidingState<S>(
      *
      * @param refusal why the group has no room for a decision with that growth
      */
-    public Decided fire(
+    public Prepared fire(
             EntryId id,
             long stampMillis,
             int version,
             Function<Supplier<Growth>, Optional<String>> refusal) {
         ScheduledTimer timer = effects.nextTimer().orElseThrow();
-        Decision<S> made =
+        EncodedDecision<S> made =
                 checked(machine.onTimer(state, timer.key(), id, stampMillis, version, format), "");
         Supplier<Growth> growth =
                 () -> growth(made.after(), made.effects().firing(timer.key(), stampMillis));
-        Decision<S> decision =
+        EncodedDecision<S> decision =
                 made.refusal()
                         .or(() -> timerRefusal(timer, made.effects()))
                         .or(() -> refusal.apply(growth))
-                        .map(why -> Decision.refused(why, state))
+                        .map(why -> EncodedDecision.refused(why, state))
                         .orElse(made);
         machine.fired(timer, stampMillis, decision.refusal());
         EntryEffects result =
@@ -264,7 +246,10 @@ public record DecidingState<S>(
                 id, stampMillis, Content.Decided.of(decision.events(), result), decision, sessions);
     }
 
-    /** A command is decided only by the first acknowledgement of its event. */
+    /**
+     * A command is decided only by the first acknowledgement of its event, and has the event's
+     * metadata.
+     */
     public Acknowledged acknowledge(
             EntryId id,
             long stampMillis,
@@ -272,17 +257,42 @@ public record DecidingState<S>(
             Optional<Payload> command,
             int version) {
         String outbox = acknowledgement.outbox();
-        Decision<S> decision =
-                new Decision<>(List.of(), Payload.EMPTY, Optional.empty(), state, List.of());
-        if (command.isPresent() && effects.outbox(outbox).contains(acknowledgement.upTo())) {
-            Entry entry = Entry.of(id, stampMillis, new Content.Command(command.get()));
+        EncodedDecision<S> decision =
+                new EncodedDecision<>(
+                        List.of(),
+                        Payload.EMPTY,
+                        Optional.empty(),
+                        state,
+                        List.of(),
+                        EntryEffects.NONE);
+        Optional<OutboxEvent> event = effects.outbox(outbox).get(acknowledgement.upTo());
+        Metadata metadata = Metadata.NONE;
+        // The metadata of one event says nothing about an acknowledgement of several.
+        if (event.isPresent()
+                && (command.isPresent() || acknowledgement.kind() != Acknowledgement.Kind.UP_TO)) {
+            metadata = event.get().metadata();
+        }
+        if (command.isPresent() && event.isPresent()) {
+            Entry entry =
+                    Entry.of(
+                            id,
+                            stampMillis,
+                            new Content.Command(command.get(), Optional.empty(), metadata));
             decision = checked(machine.decide(state, entry, version, format), outbox);
         }
         if (decision.refusal().isPresent()) {
             return new Acknowledged.Rejected(decision.refusal().get());
         }
         EntryEffects result = recorded(decision.effects().acknowledging(acknowledgement));
-        Content.Decided content = Content.Decided.of(decision.events(), result);
+        Content.Decided content =
+                new Content.Decided(
+                        decision.events(),
+                        Payload.EMPTY,
+                        Optional.empty(),
+                        Optional.empty(),
+                        result,
+                        metadata,
+                        commandType(decision));
         return new Acknowledged.Accepted(appended(id, stampMillis, content, decision, sessions));
     }
 

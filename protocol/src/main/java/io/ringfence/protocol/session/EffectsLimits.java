@@ -34,7 +34,7 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
             if (name.equals(exempt)) continue;
             OutboxQueue outbox = pending.outbox(name);
             if (outbox.sizeBytes() >= outboxBytes) return Optional.of(full(name, outbox));
-            if (outbox.size() == 0 && ++count > OUTBOXES_MAX) {
+            if (outbox.isEmpty() && ++count > OUTBOXES_MAX) {
                 return Optional.of(
                         "the outbox "
                                 + name
@@ -60,7 +60,11 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
                 + name
                 + " is full: "
                 + outbox.size()
-                + " undelivered events take "
+                + " undelivered events"
+                + (outbox.deadLetters().isEmpty()
+                        ? ""
+                        : " and " + outbox.deadLetters().size() + " dead letters")
+                + " take "
                 + outbox.sizeBytes()
                 + " bytes, and the limit is "
                 + outboxBytes

@@ -3,8 +3,6 @@ package io.ringfence.protocol.session;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.SessionLimits;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +24,7 @@ public record Session(
     public record Answer(long sequence, Remembered what) {}
 
     public Session {
-        answers = Collections.unmodifiableList(answers);
+        answers = Answers.of(answers);
     }
 
     static Session opened(EntryId id, SessionLimits limits, long steadyMillis) {
@@ -46,9 +44,7 @@ public record Session(
     Session renewed(InSession command, long steadyMillis) {
         long below = Math.max(acknowledgedBelow, command.acknowledgedBelow());
         int forgotten = below == acknowledgedBelow ? 0 : firstFrom(below);
-        List<Answer> kept = answers;
-        if (forgotten > 0) kept = new ArrayList<>(answers.subList(forgotten, answers.size()));
-        return new Session(id, limits, steadyMillis, below, kept);
+        return new Session(id, limits, steadyMillis, below, stored().withoutFirst(forgotten));
     }
 
     /** The earlier outcome of the command with that number. */
@@ -84,31 +80,30 @@ public record Session(
         if (what.sizeBytes() > limits.replyBytesMax()) {
             kept = new Remembered.Lost("applied, but its reply is too large to be remembered");
         }
-        List<Answer> more = new ArrayList<>(answers.size() + 1);
-        more.addAll(answers);
-        more.add(firstFrom(sequence), new Answer(sequence, kept));
+        Answers more = stored().with(firstFrom(sequence), new Answer(sequence, kept));
         return new Session(id, limits, aliveAtMillis, acknowledgedBelow, more);
     }
 
     /** An upper bound on the memory that the stored results take. */
     public long bytes() {
-        return bytesBelow(Long.MAX_VALUE);
+        return stored().bytes();
     }
 
     /** What a command frees that acknowledges the results below that number. */
     public long bytesBelow(long sequence) {
-        long sum = 0;
-        for (Answer answer : answers) {
-            if (answer.sequence() >= sequence) break;
-            sum += answer.what().sizeBytes();
-        }
-        return sum;
+        return stored().bytesOfFirst(firstFrom(sequence));
+    }
+
+    private Answers stored() {
+        return (Answers) answers;
     }
 
     /** The position of the first result whose sequence number is at least {@code sequence}. */
     private int firstFrom(long sequence) {
         int from = 0;
         int to = answers.size();
+        // Most commands have the highest number so far.
+        if (to == 0 || answers.get(to - 1).sequence() < sequence) return to;
         while (from < to) {
             int middle = (from + to) >>> 1;
             if (answers.get(middle).sequence() < sequence) from = middle + 1;

@@ -7,6 +7,7 @@ import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.SessionLimits;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -24,16 +25,16 @@ public final class Sessions {
     private static final long RETRY_MILLIS = 1_000;
 
     /** In the order of their ids. */
-    private final List<Session> all;
+    private final Session[] all;
 
     private final long bytes;
 
     private Sessions(List<Session> all) {
-        this(all, all.stream().mapToLong(Session::bytes).sum());
+        this(all.toArray(new Session[0]), all.stream().mapToLong(Session::bytes).sum());
     }
 
-    private Sessions(List<Session> all, long bytes) {
-        this.all = Collections.unmodifiableList(all);
+    private Sessions(Session[] all, long bytes) {
+        this.all = all;
         this.bytes = bytes;
     }
 
@@ -48,16 +49,16 @@ public final class Sessions {
                 throw new IllegalArgumentException("session " + sessions.get(i).id() + " twice");
             }
         }
-        return new Sessions(new ArrayList<>(sessions));
+        return new Sessions(sessions);
     }
 
     /** In the order in which they were opened. */
     public List<Session> all() {
-        return all;
+        return Collections.unmodifiableList(Arrays.asList(all));
     }
 
     public boolean isEmpty() {
-        return all.isEmpty();
+        return all.length == 0;
     }
 
     /** The sum of {@link Session#bytes}. */
@@ -67,7 +68,7 @@ public final class Sessions {
 
     public Optional<Session> get(EntryId id) {
         int at = indexOf(id);
-        return at < 0 ? Optional.empty() : Optional.of(all.get(at));
+        return at < 0 ? Optional.empty() : Optional.of(all[at]);
     }
 
     /** What the sessions decide about an entry; {@code after} is their next state. */
@@ -94,7 +95,7 @@ public final class Sessions {
      *     has been idle for {@link SessionLimits#silentMillis}
      */
     public Verdict open(EntryId id, long steadyMillis, SessionLimits limits, boolean evictsIdle) {
-        List<Session> alive = new ArrayList<>(all.size() + 1);
+        List<Session> alive = new ArrayList<>(all.length + 1);
         for (Session each : all) if (!each.isExpired(steadyMillis)) alive.add(each);
         long most = evictsIdle ? limits.silentMillis() : Long.MAX_VALUE;
         if (alive.size() >= limits.sessionsMax()) evictIdle(alive, steadyMillis - most);
@@ -143,13 +144,13 @@ public final class Sessions {
     /** Checks a command against its session. Every command renews the session, even a duplicate. */
     public Verdict admit(InSession command, long steadyMillis) {
         int at = indexOf(command.session());
-        boolean alive = at >= 0 && !all.get(at).isExpired(steadyMillis);
+        boolean alive = at >= 0 && !all[at].isExpired(steadyMillis);
         if (!alive) {
             Rejection expired = new Rejection.SessionExpired(command.session());
             return new Verdict.Refuse(at < 0 ? this : without(at), expired);
         }
-        Session session = all.get(at).renewed(command, steadyMillis);
-        Sessions after = with(at, session, -all.get(at).bytesBelow(command.acknowledgedBelow()));
+        Session session = all[at].renewed(command, steadyMillis);
+        Sessions after = with(at, session);
         Optional<Remembered> known = session.resultOf(command.sequence());
         if (known.isPresent()) return new Verdict.Repeat(after, known.get());
         Optional<String> full = session.whyFull();
@@ -168,44 +169,43 @@ public final class Sessions {
     public boolean isSettled(InSession command, Index applied) {
         int at = indexOf(command.session());
         if (at < 0) return !command.session().index().isAfter(applied);
-        return all.get(at).resultOf(command.sequence()).isPresent();
+        return all[at].resultOf(command.sequence()).isPresent();
     }
 
     /** Stores the result of a command that {@link #admit} accepted for the same entry. */
     public Sessions remember(InSession command, Remembered what) {
         int at = indexOf(command.session());
         Invariants.check(at >= 0, "a command is executed in a session that lives", command);
-        Session session = all.get(at);
+        Session session = all[at];
         Invariants.check(
                 session.resultOf(command.sequence()).isEmpty(),
                 "a command of a session is executed once",
                 command);
-        Session more = session.with(command.sequence(), what);
-        return with(at, more, more.resultOf(command.sequence()).orElseThrow().sizeBytes());
+        return with(at, session.with(command.sequence(), what));
     }
 
-    private Sessions with(int at, Session session, long moreBytes) {
-        List<Session> changed = new ArrayList<>(all);
-        changed.set(at, session);
-        return new Sessions(changed, bytes + moreBytes);
+    private Sessions with(int at, Session session) {
+        Session[] changed = all.clone();
+        changed[at] = session;
+        return new Sessions(changed, bytes - all[at].bytes() + session.bytes());
     }
 
     private Sessions without(int at) {
-        List<Session> fewer = new ArrayList<>(all);
-        Session removed = fewer.remove(at);
-        return new Sessions(fewer, bytes - removed.bytes());
+        List<Session> fewer = new ArrayList<>(all());
+        fewer.remove(at);
+        return new Sessions(fewer);
     }
 
     /** Negative when there is none. */
     private int indexOf(EntryId id) {
         int from = 0;
-        int to = all.size();
+        int to = all.length;
         while (from < to) {
             int middle = (from + to) >>> 1;
-            if (isBefore(all.get(middle).id(), id)) from = middle + 1;
+            if (isBefore(all[middle].id(), id)) from = middle + 1;
             else to = middle;
         }
-        return from < all.size() && all.get(from).id().equals(id) ? from : -1;
+        return from < all.length && all[from].id().equals(id) ? from : -1;
     }
 
     private static boolean isBefore(EntryId one, EntryId other) {
@@ -214,16 +214,16 @@ public final class Sessions {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Sessions that && all.equals(that.all);
+        return other instanceof Sessions that && Arrays.equals(all, that.all);
     }
 
     @Override
     public int hashCode() {
-        return all.hashCode();
+        return Arrays.hashCode(all);
     }
 
     @Override
     public String toString() {
-        return all.toString();
+        return Arrays.toString(all);
     }
 }

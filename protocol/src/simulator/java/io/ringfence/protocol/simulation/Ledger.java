@@ -20,8 +20,8 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.MessageLines;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Action;
-import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.ArrayList;
@@ -119,7 +119,7 @@ final class Ledger {
     }
 
     /** Called before a replica's decision is carried out. */
-    void onDecision(ReplicaState before, Decision decision) {
+    void onDecision(ReplicaState before, ReplicaDecision decision) {
         if (decision.events().stream().noneMatch(e -> mayDrop(before.log(), e))) return;
         List<EntryId> reported = new ArrayList<>();
         for (Action action : decision.actions()) {

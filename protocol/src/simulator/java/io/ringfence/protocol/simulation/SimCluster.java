@@ -25,9 +25,9 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
-import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaClock;
+import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -205,7 +205,7 @@ final class SimCluster {
         n.reset();
         n.store.jobs.clear();
         n.checkpoints.clear();
-        Decision decision = rules(n).on(n.state, n.volatileState, new Local.Recovered());
+        ReplicaDecision decision = rules(n).on(n.state, n.volatileState, new Local.Recovered());
         for (Action action : decision.actions()) perform(n, n.id, null, action);
     }
 
@@ -350,7 +350,7 @@ final class SimCluster {
         Local.Tick tick = new Local.Tick(n.nowMillis, n.wallMillis, chance);
         if (!n.hangs) {
             relieve(n);
-            Decision decision = rules(n).on(n.state, n.volatileState, tick);
+            ReplicaDecision decision = rules(n).on(n.state, n.volatileState, tick);
             for (Action action : decision.actions()) perform(n, n.id, null, action);
         }
         if (n.up && n.leading) atLeader(n, ledger.decisions().effects().after(tick, n, ledger));
@@ -426,7 +426,7 @@ final class SimCluster {
         }
         if (n.altered) ledger.divergence().onAltered(n);
         ReplicaState before = n.state;
-        Decision decision = rules(n).on(before, n.volatileState, m);
+        ReplicaDecision decision = rules(n).on(before, n.volatileState, m);
         if (trace != null) traceLine("> " + n + " receives " + SimShell.line(m));
         if (!decision.events().isEmpty()) {
             meanwhile(n, ReplicaRules.fold(before, decision.events()));
@@ -554,6 +554,7 @@ final class SimCluster {
         ledger.onLeader(before, n.leader);
         growth.onLeader(n, before, messages, decision.actions());
         LogLedger.onLeader(n, before);
+        SimHolds.onLeader(n, before);
         if (hasRealTime()) times.onLeader(n, before, messages);
         for (LeaderAction action : decision.actions()) perform(n, action);
         if (trace != null && before.phase() != n.leader.phase()) {

@@ -2,6 +2,8 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.SpeculativeState;
@@ -9,7 +11,6 @@ import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.session.DecidingState;
-import io.ringfence.protocol.session.DecidingState.Decision;
 import io.ringfence.protocol.session.Sessions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,21 +51,22 @@ final class SimDecisions {
 
     /** From now on decisions have timers and outboxes. */
     void useEffects() {
-        decider = new SimEffects.Rules();
+        decider = new SimEffects.Machine();
     }
 
     SimEffects effects() {
         return effects;
     }
 
-    static Decision<EntryId> decide(EntryId state, Entry command, int version, int format) {
+    static EncodedDecision<EntryId> decide(EntryId state, Entry command, int version, int format) {
         Content.Command c = (Content.Command) command.content();
         String found = state.toString();
         // The session client would treat a rejection as a lost response.
         boolean refuses = c.session().isEmpty() && c.payload().hashCode() % 4 == 0;
-        if (refuses) return Decision.refused(found, state);
+        if (refuses) return EncodedDecision.refused(found, state);
         Payload event = Payload.utf8(found);
-        return new Decision<>(List.of(event), event, Optional.empty(), command.id(), null);
+        return new EncodedDecision<>(
+                List.of(event), event, Optional.empty(), command.id(), null, EntryEffects.NONE);
     }
 
     // The model of the committed log.

@@ -3,9 +3,11 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
@@ -14,7 +16,6 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.session.DecidingState;
-import io.ringfence.protocol.session.DecidingState.Decision;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,33 +33,39 @@ final class SimEffects {
     private static final String IN_ORDER = "a timer fires once, in order, and never early";
     private static final String OVERDUE = "no decision sees an overdue timer";
     private static final String DELIVERED = "first deliveries are in order, and nothing is dropped";
-    private static final String ONCE = "the command of an acknowledgement is decided once";
+    static final String ONCE = "the command of an acknowledgement is decided once";
     private static final String KEYS =
             "an event has an origin from data format 3 on, and not before";
     private static final String OUTBOX = "out";
 
     /** Each decision depends on its entry alone. */
-    record Rules() implements SimGrowth.Decider {
+    record Machine() implements SimGrowth.Decider {
         @Override
-        public Decision<EntryId> decide(EntryId state, Entry command, int version, int format) {
-            Decision<EntryId> plain = SimDecisions.decide(state, command, version, format);
+        public EncodedDecision<EntryId> decide(
+                EntryId state, Entry command, int version, int format) {
+            EncodedDecision<EntryId> plain = SimDecisions.decide(state, command, version, format);
             // The session client would treat a rejection as a lost response.
             boolean inSession = ((Content.Command) command.content()).session().isPresent();
             if (plain.refusal().isPresent() || (inSession && format < EntryEffects.FORMAT)) {
                 return plain;
             }
-            EntryEffects effects = effects(command.id(), command.stampMillis(), !inSession);
-            return new Decision<>(
+            EntryEffects effects =
+                    effects(
+                            command.id(),
+                            command.stampMillis(),
+                            inSession ? List.of() : outboxes(command.id(), format));
+            return new EncodedDecision<>(
                     plain.events(), plain.reply(), Optional.empty(), plain.after(), null, effects);
         }
 
         @Override
-        public Decision<EntryId> onTimer(
+        public EncodedDecision<EntryId> onTimer(
                 EntryId state, String key, EntryId id, long stampMillis, int version, int format) {
             int dice = dice(id, 8);
-            if (dice == 0) return Decision.refused("the timer fails", state);
-            EntryEffects effects = dice < 4 ? effects(id, stampMillis, true) : EntryEffects.NONE;
-            return new Decision<>(
+            if (dice == 0) return EncodedDecision.refused("the timer fails", state);
+            EntryEffects effects =
+                    dice < 4 ? effects(id, stampMillis, outboxes(id, format)) : EntryEffects.NONE;
+            return new EncodedDecision<>(
                     List.of(Payload.utf8(state.toString())),
                     Payload.EMPTY,
                     Optional.empty(),
@@ -72,13 +79,20 @@ final class SimEffects {
             return EffectsLimits.ofOutbox(1_500);
         }
 
-        private static EntryEffects effects(EntryId id, long stampMillis, boolean mayPublish) {
+        private static List<String> outboxes(EntryId id, int format) {
+            if (dice(id, 3) == 0) return List.of(OUTBOX);
+            return dice(id, 3) == 1 && format >= EntryEffects.TRACKING_FORMAT
+                    ? List.of(SimDeadLetters.OUTBOX)
+                    : List.of();
+        }
+
+        private static EntryEffects effects(EntryId id, long stampMillis, List<String> outboxes) {
             List<String> key = List.of("t" + dice(id, 7));
             long atMillis = Math.max(0, stampMillis + 100L * dice(id, 11) - 200);
             return EntryEffects.of(
                     dice(id, 5) == 0 ? key : List.of(),
                     dice(id, 5) > 2 ? List.of(new ScheduledTimer(key.get(0), atMillis)) : List.of(),
-                    mayPublish && dice(id, 3) == 0 ? List.of(OUTBOX) : List.of());
+                    outboxes);
         }
 
         private static int dice(EntryId id, int sides) {
@@ -107,6 +121,7 @@ final class SimEffects {
     private final List<Step> steps = new ArrayList<>();
     private final Set<EventId> delivered = new HashSet<>();
     private final SimReadModel readModel = new SimReadModel();
+    private final SimDeadLetters deadLetters = new SimDeadLetters();
     private boolean premature;
     private boolean skipsCountAsWritten;
     private boolean deliveriesCountAsWritten = true;
@@ -118,6 +133,10 @@ final class SimEffects {
     /** From now on the consumer reads the leader's speculative state. */
     void deliverAtOnce() {
         premature = true;
+    }
+
+    SimDeadLetters deadLetters() {
+        return deadLetters;
     }
 
     void countSkipsAsWritten() {
@@ -168,6 +187,10 @@ final class SimEffects {
                         before.format(),
                         owed(before, c));
         checkOrigin(next, entry);
+        deadLetters.commit(
+                entry,
+                before.pending().outbox(SimDeadLetters.OUTBOX),
+                next.pending().outbox(SimDeadLetters.OUTBOX));
         NavigableMap<String, Long> timers = new TreeMap<>();
         next.pending().timers().forEach(timer -> timers.put(timer.key(), timer.atMillis()));
         List<EventId> events =
@@ -180,10 +203,13 @@ final class SimEffects {
         steps.add(next);
     }
 
+    private static Optional<Acknowledgement> acknowledged(Content.Decided c) {
+        return c.effects().acknowledged().filter(a -> a.outbox().equals(OUTBOX));
+    }
+
     /** The consumer acknowledges an event, and the operator skips an entry. */
     private static EventId owed(Step before, Content.Decided c) {
-        return c.effects()
-                .acknowledged()
+        return acknowledged(c)
                 .map(Acknowledgement::upTo)
                 .filter(upTo -> upTo.position() == 0 && before.format() >= 3)
                 .map(before.owed()::max)
@@ -225,8 +251,8 @@ final class SimEffects {
 
     private List<EventId> outbox(List<EventId> before, Entry entry, Content.Decided c) {
         List<EventId> after = new ArrayList<>(before);
-        if (c.effects().acknowledged().isPresent()) {
-            EventId upTo = c.effects().acknowledged().get().upTo();
+        if (acknowledged(c).isPresent()) {
+            EventId upTo = acknowledged(c).get().upTo();
             Ledger.check(before.contains(upTo) || c.events().isEmpty(), ONCE, "at", entry);
             while (!after.isEmpty() && !after.get(0).isAfter(upTo)) {
                 Ledger.check(delivered.contains(after.remove(0)), DELIVERED, "at", entry);
@@ -234,16 +260,21 @@ final class SimEffects {
             if (after.size() < before.size()) acknowledged++;
             else repeated++;
         }
-        if (!c.effects().outboxes().isEmpty()) after.add(new EventId(entry.id(), 0));
+        if (c.effects().outboxes().contains(OUTBOX)) after.add(new EventId(entry.id(), 0));
         return after;
     }
 
     /** The messages of a leader's tick. Sometimes also delivers an event, and acknowledges it. */
     List<Message> after(Local.Tick tick, SimNode n, Ledger ledger) {
-        if (!n.serves()
-                || n.lost
-                || n.applied > steps.size()
-                || Math.floorMod(tick.chance(), 4) != 0) return List.of(tick);
+        if (!n.serves() || n.lost || n.applied > steps.size()) return List.of(tick);
+        if (Math.floorMod(tick.chance(), 4) == 1) {
+            OutboxQueue seen = after(n.applied).outbox(SimDeadLetters.OUTBOX);
+            return deadLetters
+                    .act(seen, step(n.applied).id(), tick.chance() >> 2, ledger)
+                    .map(sent -> List.of(tick, sent))
+                    .orElse(List.of(tick));
+        }
+        if (Math.floorMod(tick.chance(), 4) != 0) return List.of(tick);
         PendingEffects read =
                 premature
                         ? ((DecidingState<?>)

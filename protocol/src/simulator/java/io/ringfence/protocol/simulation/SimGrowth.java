@@ -55,12 +55,12 @@ final class SimGrowth implements SpeculativeState {
     }
 
     @Override
-    public Decided decide(Entry command, int version, int format) {
-        return new Decided(command, this);
+    public Prepared decide(Entry command, int version, int format) {
+        return new Prepared(command, this);
     }
 
     @Override
-    public Growth growth(Payload command, Decided decided, int format) {
+    public Growth growth(Payload command, Prepared prepared, int format) {
         return declared(command);
     }
 

@@ -1,6 +1,7 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
@@ -71,7 +72,12 @@ final class SimLinks {
         Report r = m.report();
         Report older =
                 new Report(
-                        r.fingerprints(), r.snapshot(), r.restoring(), r.halted(), r.comparable());
+                        r.fingerprints(),
+                        r.snapshot(),
+                        r.restoring(),
+                        r.halted(),
+                        r.comparable(),
+                        LogRoom.UNLIMITED);
         return new Response.Appended(
                 m.from(),
                 m.term(),

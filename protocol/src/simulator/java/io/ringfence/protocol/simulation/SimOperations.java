@@ -233,6 +233,12 @@ abstract class SimOperations {
         world.atLeader(n, new Local.LeaseRead(world.ledger().onInvoked(), now, wall));
     }
 
+    /** Makes the leader hold its requests, or release them. */
+    final void hold(SimNode n, boolean holds) {
+        recorded(holds ? "hold-requests" : "release-requests", n);
+        world().atLeader(n, holds ? new Local.Hold() : new Local.Release());
+    }
+
     final void endLease(SimNode n) {
         recorded("end-lease", n);
         world().atLeader(n, new Local.EndLease());

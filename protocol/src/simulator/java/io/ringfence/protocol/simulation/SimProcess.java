@@ -76,7 +76,7 @@ final class SimProcess {
                         present,
                         present,
                         member);
-        ManagerRules.Decision decision = rules.on(manager, view, message);
+        ManagerRules.ManagerDecision decision = rules.on(manager, view, message);
         manager = decision.state();
         decision.actions().forEach(this::perform);
     }

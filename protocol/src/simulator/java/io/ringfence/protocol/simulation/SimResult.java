@@ -43,6 +43,11 @@ final class SimResult {
                 "events acknowledged",
                 "events acknowledged again",
                 "gaps in a read model");
+        count(
+                run,
+                ledger.decisions().effects().deadLetters().counts(),
+                "dead letters",
+                "dead letters retried");
     }
 
     private static void count(Simulation run, long[] counts, String... events) {

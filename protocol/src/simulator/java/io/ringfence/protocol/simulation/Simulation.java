@@ -37,6 +37,7 @@ final class Simulation extends SimTurns {
                     SimStall::new,
                     SimHeaps::new,
                     SimLogLimits::new,
+                    SimHolds::new,
                     SimFailover::new,
                     // The last one, because the group may not survive it.
                     SimBlackout::new);

@@ -61,6 +61,7 @@ class CandidatesTest {
                 Optional.empty(),
                 Index.ZERO,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -12,8 +12,10 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.log.Content;
@@ -23,7 +25,6 @@ import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.session.DecidingState;
-import io.ringfence.protocol.session.DecidingState.Decision;
 import io.ringfence.protocol.session.EffectsLimits;
 import io.ringfence.protocol.session.Sessions;
 import java.util.ArrayList;
@@ -43,16 +44,17 @@ final class EffectsFixture {
     final LeaderFixture leader;
     private long requests;
 
-    private record Rules(boolean usesEffects, EffectsLimits limits)
+    private record Machine(boolean usesEffects, EffectsLimits limits)
             implements DecidingState.Decider<String> {
         @Override
-        public Decision<String> decide(String state, Entry command, int version, int format) {
+        public EncodedDecision<String> decide(
+                String state, Entry command, int version, int format) {
             String text = ((Content.Command) command.content()).payload().utf8();
             return decision(text, text, command.stampMillis());
         }
 
         @Override
-        public Decision<String> onTimer(
+        public EncodedDecision<String> onTimer(
                 String state, String key, EntryId id, long stampMillis, int version, int format) {
             String command =
                     key.startsWith("again") ? "schedule " + key + " 0" : key.replace('-', ' ');
@@ -60,12 +62,12 @@ final class EffectsFixture {
         }
 
         /** Schedules two timers for an hour later. */
-        private static Decision<String> split(String event, long nowMillis) {
+        private static EncodedDecision<String> split(String event, long nowMillis) {
             long at = nowMillis + 3_600_000;
             List<ScheduledTimer> two =
                     List.of(new ScheduledTimer("left", at), new ScheduledTimer("right", at));
             EntryEffects effects = EntryEffects.of(List.of(), two, List.of());
-            return new Decision<>(
+            return new EncodedDecision<>(
                     List.of(Payload.utf8(event)),
                     Payload.EMPTY,
                     Optional.empty(),
@@ -74,10 +76,11 @@ final class EffectsFixture {
                     effects);
         }
 
-        private static Decision<String> decision(String event, String command, long nowMillis) {
+        private static EncodedDecision<String> decision(
+                String event, String command, long nowMillis) {
             String[] words = command.split(" ", -1);
             if (words[0].equals("split")) return split(event, nowMillis);
-            if (words[0].equals("fail")) return Decision.refused("it fails", "");
+            if (words[0].equals("fail")) return EncodedDecision.refused("it fails", "");
             EntryEffects effects =
                     EntryEffects.of(
                             words[0].equals("cancel") ? List.of(words[1]) : List.of(),
@@ -87,7 +90,7 @@ final class EffectsFixture {
                                                     words[1], nowMillis + Long.parseLong(words[2])))
                                     : List.of(),
                             words[0].equals("publish") ? List.of(words[1]) : List.of());
-            return new Decision<>(
+            return new EncodedDecision<>(
                     List.of(Payload.utf8(event)),
                     Payload.EMPTY,
                     Optional.empty(),
@@ -116,7 +119,8 @@ final class EffectsFixture {
     }
 
     private static DecidingState<String> state(boolean declared, EffectsLimits limits) {
-        return new DecidingState<>(new Rules(declared, limits), "", Sessions.NONE, 1);
+        return new DecidingState<>(
+                new Machine(declared, limits), "", Sessions.NONE, 1, PendingEffects.NONE, 0);
     }
 
     EffectsFixture() {
@@ -164,6 +168,16 @@ final class EffectsFixture {
                         ++requests,
                         new Acknowledgement(outbox, upTo),
                         Optional.of(command).filter(c -> !c.isEmpty()).map(Payload::utf8)));
+        return this;
+    }
+
+    EffectsFixture send(Acknowledgement acknowledgement) {
+        leader.on(new MachineMessage.Acknowledge(++requests, acknowledgement, Optional.empty()));
+        return this;
+    }
+
+    EffectsFixture submit(String command, Metadata metadata) {
+        leader.on(new Local.Propose(++requests, Payload.utf8(command), Optional.empty(), metadata));
         return this;
     }
 

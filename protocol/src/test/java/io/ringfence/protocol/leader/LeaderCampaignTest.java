@@ -107,7 +107,9 @@ class LeaderCampaignTest {
                         g.last(),
                         g.snapshot(),
                         g.commitIndex(),
-                        g.founding()));
+                        g.founding(),
+                        Optional.empty(),
+                        Optional.empty()));
         assertThat(leader.state().election().grants()).isEmpty();
     }
 

@@ -14,6 +14,8 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local;
@@ -149,10 +151,12 @@ class LeaderDataFormatTest {
         scene.acknowledged(R1, 4).acknowledged(R2, 4);
         DecidingState.Decider<String> namesFormat =
                 (state, command, version, format) ->
-                        DecidingState.Decision.refused("format " + format, state);
+                        EncodedDecision.refused("format " + format, state);
         scene.on(
                 new MachineMessage.StateTaken(
-                        id("5/4"), new DecidingState<>(namesFormat, "", Sessions.NONE, 0)));
+                        id("5/4"),
+                        new DecidingState<>(
+                                namesFormat, "", Sessions.NONE, 0, PendingEffects.NONE, 0)));
         scene.on(new Local.Propose(1, Payload.utf8("x")));
         assertThat(last(scene)).isEqualTo(Content.Decided.refused("format 0", Optional.empty()));
         restart(scene, R3, LATER);

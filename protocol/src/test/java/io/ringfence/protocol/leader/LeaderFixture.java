@@ -35,6 +35,7 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class LeaderFixture {
 
     private LeaderFixture(Roster roster, SnapshotSettings snapshots) {
         state = LeaderState.blank(roster, R1, SETTINGS);
-        rules = LeaderRules.of(snapshots);
+        rules = new LeaderRules(SafetyRules.ALL, snapshots, 0);
     }
 
     /** Before its first tick. */
@@ -163,7 +164,7 @@ public final class LeaderFixture {
 
     /** Turns on lease reads. */
     LeaderFixture leasing(long leaseMillis) {
-        rules = LeaderRules.of(SnapshotSettings.OFF, new Follower.Times(1_000, leaseMillis));
+        rules = new LeaderRules(SafetyRules.ALL, SnapshotSettings.OFF, leaseMillis);
         return this;
     }
 
@@ -259,7 +260,9 @@ public final class LeaderFixture {
                 id(last),
                 Optional.empty(),
                 Index.of(commit),
-                founding);
+                founding,
+                Optional.empty(),
+                Optional.empty());
     }
 
     public LeaderFixture fetched(ReplicaId from, String after, String entries) {

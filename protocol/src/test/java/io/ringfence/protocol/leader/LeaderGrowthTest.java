@@ -133,12 +133,12 @@ class LeaderGrowthTest {
     /** A state machine whose replicas decide. The local replica has answered command 1. */
     private record Plain(Index applied) implements SpeculativeState {
         @Override
-        public Decided decide(Entry command, int version, int format) {
-            return new Decided(command, this);
+        public Prepared decide(Entry command, int version, int format) {
+            return new Prepared(command, this);
         }
 
         @Override
-        public Growth growth(Payload command, Decided decided, int format) {
+        public Growth growth(Payload command, Prepared prepared, int format) {
             return Growth.GROWS;
         }
 

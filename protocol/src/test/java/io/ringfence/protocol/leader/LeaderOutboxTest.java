@@ -3,7 +3,12 @@ package io.ringfence.protocol.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
+import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -82,5 +87,20 @@ class LeaderOutboxTest {
                 .singleElement()
                 .asString()
                 .contains("9/1 does not exist");
+    }
+
+    @Test
+    void beforeDataFormat3NoEntryHasMetadataOrADeadLetter() {
+        EffectsFixture group =
+                new EffectsFixture()
+                        .submit("publish out", Metadata.of(Map.of("user", "ann")))
+                        .commit();
+        assertThat(group.last().metadata()).isEqualTo(Metadata.NONE);
+
+        group.send(Acknowledgement.dead("out", group.oldest("out"), DeadLetter.Cause.NONE));
+
+        assertThat(group.rejections())
+                .containsExactly(new Rejection.BadRequest("dead letters need data format 3"));
+        assertThat(group.pending().outbox("out").size()).isEqualTo(1);
     }
 }

@@ -430,7 +430,9 @@ class LeaderSnapshotsTest {
                         id("1/7"),
                         Optional.of(AT_4),
                         Index.of(6),
-                        Optional.of(FOUNDING)));
+                        Optional.of(FOUNDING),
+                        Optional.empty(),
+                        Optional.empty()));
         leader.on(
                 new Response.FetchMismatch(
                         asVoter(R2),

@@ -15,6 +15,7 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.SpeculativeState;
+import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Report;
 import java.util.List;
@@ -37,7 +38,14 @@ class LeaderVersionsTest {
     }
 
     private static LeaderFixture halted(LeaderFixture scene, ReplicaId by) {
-        Report report = new Report(List.of(), Optional.empty(), true, Optional.of(HALTED));
+        Report report =
+                new Report(
+                        List.of(),
+                        Optional.empty(),
+                        true,
+                        Optional.of(HALTED),
+                        false,
+                        LogRoom.UNLIMITED);
         return scene.reported(by, scene.lastIndex(), report);
     }
 

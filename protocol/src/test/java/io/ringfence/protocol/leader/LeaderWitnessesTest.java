@@ -16,6 +16,7 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
@@ -64,7 +65,14 @@ class LeaderWitnessesTest {
 
     /** The rebuilt r3 acknowledges the whole log, and holds that snapshot. */
     private void rebuilt(Snapshot own) {
-        Report report = new Report(List.of(), Optional.of(own), false, Optional.empty(), true);
+        Report report =
+                new Report(
+                        List.of(),
+                        Optional.of(own),
+                        false,
+                        Optional.empty(),
+                        true,
+                        LogRoom.UNLIMITED);
         leader.reported(asRecovering(R3), leader.lastIndex(), report);
     }
 

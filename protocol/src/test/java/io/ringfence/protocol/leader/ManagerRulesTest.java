@@ -120,7 +120,7 @@ class ManagerRulesTest {
         Optional<ManagerView.Replica> seen =
                 replica.map(s -> new ManagerView.Replica(s, VolatileState.NONE, Candidates.NONE));
         ManagerView view = new ManagerView(nowMillis, 0, seen, voters, ALL, ALL, member);
-        ManagerRules.Decision decision = rules.on(state, view, message);
+        ManagerRules.ManagerDecision decision = rules.on(state, view, message);
         state = decision.state();
         return decision.actions();
     }

@@ -170,7 +170,8 @@ class MembersQuorumTest {
                             Optional.empty(),
                             Index.ZERO,
                             Optional.of(FOUNDING),
-                            Optional.of(members)));
+                            Optional.of(members),
+                            Optional.empty()));
         }
         return leader;
     }

@@ -6,6 +6,7 @@ import static io.ringfence.protocol.Replicas.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.Replicas;
@@ -51,6 +52,7 @@ class KeptSnapshotsTest {
                 v.incarnation(),
                 v.founding(),
                 v.admitted(),
+                EntryId.ZERO,
                 v.recovery(),
                 v.term(),
                 v.vote(),

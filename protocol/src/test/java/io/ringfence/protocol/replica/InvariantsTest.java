@@ -240,6 +240,7 @@ class InvariantsTest {
                 VOTED.incarnation(),
                 VOTED.founding(),
                 VOTED.admitted(),
+                EntryId.ZERO,
                 VOTED.recovery(),
                 VOTED.term(),
                 VOTED.vote(),

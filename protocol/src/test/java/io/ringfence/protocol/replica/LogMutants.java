@@ -32,4 +32,12 @@ final class LogMutants {
             };
 
     private LogMutants() {}
+
+    static final SafetyRules HELD_AGAIN =
+            new SafetyRules() {
+                @Override
+                public boolean mayHold(boolean requestsWait) {
+                    return true;
+                }
+            };
 }

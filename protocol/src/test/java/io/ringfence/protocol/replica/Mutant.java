@@ -421,6 +421,8 @@ public enum Mutant {
     FULL_FOLLOWER_IGNORED(GrowthMutants.FULL_FOLLOWER_IGNORED),
     /** A full group rejects the retry of a command that it has applied. */
     RETRY_REJECTED_AS_FULL(GrowthMutants.RETRY_REJECTED_AS_FULL),
+    /** A leader holds requests again that already wait. */
+    HELD_AGAIN(LogMutants.HELD_AGAIN),
     /** A leader appends commands whatever the limit of its log. */
     LOG_UNLIMITED(LogMutants.LOG_UNLIMITED),
     /** A replica takes all entries that a leader sends. */

@@ -31,6 +31,8 @@ class ReplicaClockTest {
                         id(last),
                         Optional.empty(),
                         Index.ZERO,
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
         Response sent = clock.addTo(vote, new Moment(900, wallMillis));
         return ((Response.Granted) sent).clock().orElseThrow();

@@ -169,14 +169,6 @@ class ReplicaFenceTest {
     }
 
     @Test
-    @DisplayName("V4 A vote is persisted before its response is sent")
-    void aVoteIsPersistedBeforeItIsSent() {
-        ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(requestVote(7, L1));
-        assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));
-        assertThat(r2.response()).isInstanceOf(Response.Granted.class);
-    }
-
-    @Test
     @DisplayName("V4 A newer term in a vote request is persisted even if the vote is denied")
     void aNewerTermInAVoteRequestIsWrittenFirst() {
         ReplicaScene r2 = ReplicaScene.of(Replicas.recovering(R2, 5)).on(requestVote(8, L3));

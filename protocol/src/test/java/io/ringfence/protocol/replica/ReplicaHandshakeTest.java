@@ -54,8 +54,14 @@ class ReplicaHandshakeTest {
                                 Program.VOTER));
         assertThat(r2.volatileState())
                 .isEqualTo(
-                        new VolatileState(
-                                Optional.of(L1), Term.of(7), new StreamId(4), Index.of(2), 40, 40));
+                        VolatileStateBuilder.builder(VolatileState.NONE)
+                                .leader(Optional.of(L1))
+                                .term(Term.of(7))
+                                .stream(new StreamId(4))
+                                .commitIndex(Index.of(2))
+                                .heardAtMillis(40)
+                                .nowMillis(40)
+                                .build());
     }
 
     @Test

@@ -11,6 +11,7 @@ import static io.ringfence.protocol.replica.ReplicaScene.takingAndFollowing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Digest;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
@@ -218,6 +219,7 @@ class ReplicaRestoreTest {
                         known.incarnation(),
                         Optional.of(Replicas.foundingOf("g1", 1, R2)),
                         known.admitted(),
+                        EntryId.ZERO,
                         known.recovery(),
                         known.term(),
                         known.vote(),
@@ -225,7 +227,7 @@ class ReplicaRestoreTest {
                         known.commitIndex(),
                         known.snapshots());
         ReplicaRules rules = ReplicaRules.of(Replicas.ROSTER, 1_000, ReplicaScene.SNAPSHOTS);
-        Decision decision = rules.on(alone, VolatileState.NONE, lost(AT_4));
+        ReplicaDecision decision = rules.on(alone, VolatileState.NONE, lost(AT_4));
         Event.Quarantined event = (Event.Quarantined) decision.events().get(0);
         assertThat(event.reason()).contains("no other replica can rebuild this one", "backup");
     }

@@ -31,7 +31,7 @@ public final class ReplicaScene {
     private ReplicaRules rules;
     private ReplicaState state;
     private VolatileState volatileState = VolatileState.NONE;
-    private Decision decision = Decision.NOTHING;
+    private ReplicaDecision decision = ReplicaDecision.NOTHING;
 
     private ReplicaScene(ReplicaState state, SnapshotSettings settings) {
         this.state = state;

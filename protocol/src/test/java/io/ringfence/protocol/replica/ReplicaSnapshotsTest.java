@@ -22,6 +22,7 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
@@ -271,7 +272,14 @@ class ReplicaSnapshotsTest {
         r2.on(new Local.FingerprintTaken(snapshot("1/4").fingerprint()));
         r2.on(ReplicaScene.open(1, L1, 1)).on(append(1, L1, "0/0", SIX, 6));
         assertThat(reported(r2))
-                .isEqualTo(new Report(List.of(), Optional.empty(), false, Optional.empty(), true));
+                .isEqualTo(
+                        new Report(
+                                List.of(),
+                                Optional.empty(),
+                                false,
+                                Optional.empty(),
+                                true,
+                                LogRoom.UNLIMITED));
     }
 
     @Test

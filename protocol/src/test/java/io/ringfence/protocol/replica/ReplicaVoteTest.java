@@ -49,12 +49,14 @@ class ReplicaVoteTest {
                                 id("1/2"),
                                 Optional.empty(),
                                 Index.ZERO,
-                                Optional.of(Replicas.FOUNDING)));
+                                Optional.of(Replicas.FOUNDING),
+                                Optional.empty(),
+                                Optional.empty()));
         assertThat(r2.state().vote()).contains(L1);
     }
 
     @Test
-    @DisplayName("V2 The free vote of an equal term is granted, and written first")
+    @DisplayName("V2 V4 The free vote of an equal term is granted, and written first")
     void theFreeVoteOfAnEqualTermIsGranted() {
         ReplicaScene r2 = ReplicaScene.of(voter(R2, 7, "1/1")).on(requestVote(7, L1));
         assertThat(r2.events()).isEqualTo(List.of(new Event.VoteGranted(Term.of(7), L1)));

@@ -15,8 +15,8 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
-import io.ringfence.protocol.replica.Decision;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
@@ -67,7 +67,7 @@ final class NodeStep {
         if (message instanceof Message.Append m) observeEarly(m);
         inbox.add(message);
         while (!inbox.isEmpty()) {
-            Decision decision = rules.on(state, volatileState, inbox.poll());
+            ReplicaDecision decision = rules.on(state, volatileState, inbox.poll());
             decision.events().forEach(this::write);
             decision.actions().forEach(this::perform);
         }

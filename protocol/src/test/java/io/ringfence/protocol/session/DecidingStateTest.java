@@ -7,10 +7,12 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.SpeculativeState;
-import io.ringfence.protocol.session.DecidingState.Decision;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,20 +23,28 @@ class DecidingStateTest {
     private static final EntryId SESSION = EntryId.of(1, 1);
 
     private SpeculativeState state =
-            new DecidingState<>(DecidingStateTest::append, "", Sessions.NONE, 0);
+            new DecidingState<>(
+                    DecidingStateTest::append, "", Sessions.NONE, 0, PendingEffects.NONE, 0);
     private long index;
 
-    private static Decision<String> append(String state, Entry command, int version, int format) {
+    private static EncodedDecision<String> append(
+            String state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
-        if (state.contains(payload.utf8())) return Decision.refused("twice", state);
+        if (state.contains(payload.utf8())) return EncodedDecision.refused("twice", state);
         String after = state + payload.utf8();
-        return new Decision<>(List.of(payload), Payload.utf8(after), Optional.empty(), after, null);
+        return new EncodedDecision<>(
+                List.of(payload),
+                Payload.utf8(after),
+                Optional.empty(),
+                after,
+                null,
+                EntryEffects.NONE);
     }
 
     private Content.Decided decide(String command, Optional<InSession> session) {
         EntryId id = EntryId.of(1, ++index);
         Content content = new Content.Command(Payload.utf8(command), session);
-        SpeculativeState.Decided decided = state.decide(Entry.of(id, 10, content), 1, 0);
+        SpeculativeState.Prepared decided = state.decide(Entry.of(id, 10, content), 1, 0);
         assertThat(decided.entry().id()).isEqualTo(id);
         assertThat(decided.entry().stampMillis()).isEqualTo(10);
         state = decided.after();

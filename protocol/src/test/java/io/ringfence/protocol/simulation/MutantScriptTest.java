@@ -1,5 +1,6 @@
 package io.ringfence.protocol.simulation;
 
+import static io.ringfence.protocol.simulation.ScriptTest.files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.replica.Mutant;
@@ -32,35 +33,26 @@ class MutantScriptTest {
     @TestFactory
     @DisplayName("F20 M12 Without its rule, each schedule violates a property")
     Stream<DynamicTest> withoutItsRule() throws IOException {
-        return files().map(f -> DynamicTest.dynamicTest(title(f), () -> checkHarm(f)));
+        return files(DIRECTORY).map(f -> DynamicTest.dynamicTest(title(f), () -> checkHarm(f)));
     }
 
     @TestFactory
     @DisplayName("M10 With its rule each schedule ends well")
     Stream<DynamicTest> withItsRule() throws IOException {
-        return files().map(f -> DynamicTest.dynamicTest(title(f), () -> checkNoHarm(f)));
+        return files(DIRECTORY).map(f -> DynamicTest.dynamicTest(title(f), () -> checkNoHarm(f)));
     }
 
     @Test
     void everyMutantThatSeedsMissHasAScript() throws IOException {
-        List<String> scripted = files().map(MutantScriptTest::name).toList();
+        List<String> scripted = files(DIRECTORY).map(MutantScriptTest::name).toList();
         for (Mutant m : MutantTest.SCRIPTED) assertThat(scripted).contains(m.name());
     }
 
     @Test
     @DisplayName("M12 Each rule for membership changes has a schedule that needs it")
     void rulesForChangesHaveScripts() throws IOException {
-        List<String> scripted = files().map(MutantScriptTest::name).toList();
+        List<String> scripted = files(DIRECTORY).map(MutantScriptTest::name).toList();
         for (Mutant m : MutantTest.OF_MEMBERS) assertThat(scripted).contains(m.name());
-    }
-
-    private static Stream<Path> files() throws IOException {
-        List<Path> files;
-        try (Stream<Path> all = Files.list(DIRECTORY)) {
-            files = all.filter(p -> p.toString().endsWith(".txt")).sorted().toList();
-        }
-        assertThat(files).isNotEmpty();
-        return files.stream();
     }
 
     private static String name(Path file) {

@@ -99,6 +99,7 @@ class MutantTest {
             draws.with("read leases", true).with("restart of the others", true);
             draws.with("one voter", false);
         }
+        if (mutant == Mutant.HELD_AGAIN) draws.with("holds", true);
         if (OF_HEAPS.contains(mutant)) draws.with("full heaps", true);
         return draws;
     }

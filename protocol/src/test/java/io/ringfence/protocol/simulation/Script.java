@@ -179,6 +179,8 @@ final class Script {
             case "founds" -> nodes(w[1]).forEach(n -> n.joins = false);
             case "read" -> world.read(node(w[1]));
             case "read-by-lease" -> readByLease(w);
+            case "hold-requests" -> world.atLeader(node(w[1]), new Local.Hold());
+            case "release-requests" -> world.atLeader(node(w[1]), new Local.Release());
             case "end-lease" -> world.atLeader(node(w[1]), new Local.EndLease());
             case "say" -> ScriptGiven.say(world, w);
             case "settle" -> settle();

@@ -18,12 +18,15 @@ class ScriptTest {
 
     @TestFactory
     Stream<DynamicTest> scripts() throws IOException {
-        List<Path> files;
-        try (Stream<Path> all = Files.list(DIRECTORY)) {
-            files = all.filter(p -> p.toString().endsWith(".txt")).sorted().toList();
+        return files(DIRECTORY).map(ScriptTest::test);
+    }
+
+    static Stream<Path> files(Path directory) throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            List<Path> files = all.filter(p -> p.toString().endsWith(".txt")).sorted().toList();
+            assertThat(files).isNotEmpty();
+            return files.stream();
         }
-        assertThat(files).isNotEmpty();
-        return files.stream().map(ScriptTest::test);
     }
 
     private static DynamicTest test(Path file) {

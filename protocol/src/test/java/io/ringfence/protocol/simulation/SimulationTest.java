@@ -67,6 +67,8 @@ class SimulationTest {
                     Map.entry("retries in a full group", 2),
                     Map.entry("timers postponed by a full group", 2),
                     Map.entry("events acknowledged again", 10),
+                    Map.entry("dead letters", 10),
+                    Map.entry("dead letters retried", 2),
                     Map.entry("session commands answered", 10),
                     Map.entry("session commands repeated", 10),
                     Map.entry("sessions expired", 10),
@@ -144,6 +146,13 @@ class SimulationTest {
         assertFound(
                 SimEffects.COMMITTED,
                 world -> world.ledger().decisions().effects().deliverAtOnce());
+    }
+
+    @Test
+    void anAcknowledgementThatTakesUndeliveredEventsAlongIsFound() {
+        assertFound(
+                SimDeadLetters.KEPT,
+                w -> w.ledger().decisions().effects().deadLetters().acknowledgeAllBefore());
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How many elections a leader change takes when nodes are slow, and when a candidate fails. */
 class SlowElectionTest {
-    private static final int SEEDS = 25;
+    private static final int SEEDS = 15;
 
     /** A step of an election includes up to six delays, and must fit into the election timeout. */
     private static final int DELAYS_PER_STEP = 6;

@@ -5,12 +5,12 @@ import akka.actor.Identify;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
-import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import akka.pattern.Patterns;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.FactoryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
@@ -38,13 +38,7 @@ public final class Backlogs implements Extension {
     private static final long RETRY_MILLIS = 100;
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final ExtensionId<Backlogs> ID =
-            new ExtensionId<>() {
-                @Override
-                public Backlogs createExtension(ActorSystem<?> system) {
-                    return new Backlogs(system);
-                }
-            };
+    private static final FactoryId<Backlogs> ID = new FactoryId<>(Backlogs::new);
 
     private final ActorSystem<?> system;
     private final Map<Address, Backlog> all = new ConcurrentHashMap<>();

@@ -1,5 +1,6 @@
 package io.ringfence.api.internal.client;
 
+import io.ringfence.api.internal.DaemonThreads;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,8 +15,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * count against a call.
  */
 public final class CallMonitor {
-    /** The longest interval between two checks. */
+    /** The longest interval that a monitor asks its timer for. */
     public static final long INTERVAL_MILLIS_MAX = 250;
+
+    /**
+     * The checks of all groups run at multiples of this time, so that they share their thread's
+     * wake-ups.
+     */
+    private static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /** The timer of all monitors. Its thread stops a second after the last check. */
     public static final Timer TIMER = sharedTimer();
@@ -62,7 +69,15 @@ public final class CallMonitor {
                 new ScheduledThreadPoolExecutor(1, new DaemonThreads("ringfence-call-monitor"));
         executor.setKeepAliveTime(1, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
-        return (check, afterMillis) -> executor.schedule(check, afterMillis, TimeUnit.MILLISECONDS);
+        return (check, afterMillis) ->
+                executor.schedule(
+                        check, untilBeat(System.nanoTime(), afterMillis), TimeUnit.NANOSECONDS);
+    }
+
+    /** Prolongs a delay of at least one beat until the next beat. The result is in nanoseconds. */
+    static long untilBeat(long nowNanos, long afterMillis) {
+        long nanos = TimeUnit.MILLISECONDS.toNanos(afterMillis);
+        return nanos < BEAT_NANOS ? nanos : nanos + Math.floorMod(-(nowNanos + nanos), BEAT_NANOS);
     }
 
     /** Changes the interval from the next check on. */

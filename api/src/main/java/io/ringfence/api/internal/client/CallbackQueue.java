@@ -1,5 +1,6 @@
 package io.ringfence.api.internal.client;
 
+import io.ringfence.api.internal.DaemonThreads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;

@@ -2,7 +2,6 @@ package io.ringfence.api.internal.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Completes the stages of one group's API, so that the application's callbacks never run inside an
@@ -49,21 +48,18 @@ public final class Callbacks {
                 : stage.whenCompleteAsync((result, failure) -> {}, others);
     }
 
-    /** Like {@link #completeOnTimeout}, but cheaper, and less punctual. */
+    /** Like {@link CompletableFuture#completeOnTimeout}, but cheaper, and on a callback thread. */
     <T> void completeAfter(CompletableFuture<T> stage, T timeoutValue, long nanos) {
         timeouts.add(stage, timeoutValue, nanos);
     }
 
-    /** Like {@link CompletableFuture#completeOnTimeout}, but on a callback thread. */
-    public <T> CompletableFuture<T> completeOnTimeout(
-            CompletableFuture<T> stage, T timeoutValue, long nanos) {
+    /**
+     * Waits for what a request needs before it can be sent. The result is {@code late} unless the
+     * stage completes before the deadline. A timeout completes the stage itself.
+     */
+    public <T> CompletableFuture<T> until(Deadline deadline, CompletableFuture<T> stage, T late) {
         if (stage.isDone()) return stage;
-        stage.handle((result, failure) -> false)
-                .completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS)
-                .thenAccept(
-                        timedOut -> {
-                            if (timedOut) others.execute(() -> stage.complete(timeoutValue));
-                        });
-        return stage;
+        completeAfter(stage, late, deadline.left().toNanos());
+        return stage.thenApply(result -> deadline.isOver() ? late : result);
     }
 }

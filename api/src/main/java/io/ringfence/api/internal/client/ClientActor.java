@@ -1,14 +1,16 @@
 package io.ringfence.api.internal.client;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import com.typesafe.config.Config;
+import io.ringfence.api.Codec;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.internal.wire.ClientWire;
 import java.security.SecureRandom;
@@ -79,10 +81,19 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
      * @param settings the section {@code ringfence.client}
      */
     public static Behavior<Command> create(String group, Config settings) {
-        return Behaviors.setup(
-                context ->
-                        Behaviors.withTimers(
-                                timers -> new ClientActor(context, timers, group, settings)));
+        return Actors.withTimers(
+                (context, timers) -> new ClientActor(context, timers, group, settings));
+    }
+
+    /** Starts the actor under that name, and returns a requester that sends to it. */
+    public static <C, R> Requester<C, R> start(
+            ActorSystem<?> system, String name, String group, Codec<C, R> codec, int bytesMax) {
+        Config settings = system.settings().config().getConfig("ringfence.client");
+        ActorRef<Command> actor =
+                system.systemActorOf(create(group, settings), name, Props.empty());
+        Callbacks callbacks = new Callbacks(group, system.executionContext());
+        return new Requester<>(
+                callbacks, codec, bytesMax, system, one -> actor.tell(new Send(one)));
     }
 
     private ClientActor(
@@ -121,16 +132,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private Behavior<Command> onSend(Send m) {
-        int count = pendingRequests.size();
-        long bytes = pendingRequests.bytes();
-        if (count >= requestsMax
-                || !WaitingBytes.fits(
-                        m.request().payload(), bytes, WaitingBytes.SERVICE_BYTES_MAX)) {
-            m.request()
-                    .outcome()
-                    .accept(WaitingBytes.overloaded("requests", count, bytes, tick.toMillis()));
-            return this;
-        }
+        long bytesMax = WaitingBytes.SERVICE_BYTES_MAX;
+        if (!pendingRequests.admits(m.request(), requestsMax, bytesMax, tick)) return this;
         pendingRequests.add(m.request(), nowMillis());
         activeSinceConnect = true;
         if (!dispatchScheduled) getContext().getSelf().tell(new Dispatch());
@@ -164,7 +167,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                     request.session().get(),
                     request.payload(),
                     withinMillis,
-                    gatewayAdapter);
+                    gatewayAdapter,
+                    request.metadata());
         }
         if (request.kind() == ClientRequest.Kind.OPEN_SESSION) {
             // Capped, so that a node does not keep the request of a stopped service. It is resent.
@@ -190,7 +194,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                 closes,
                 request.payload(),
                 withinMillis,
-                gatewayAdapter);
+                gatewayAdapter,
+                request.metadata());
     }
 
     private Behavior<Command> onGatewayMessage(GatewayMessage m) {

@@ -4,6 +4,7 @@ import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Metadata;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import java.util.function.Consumer;
  * @param consistency applies to queries only
  * @param within the timeout
  * @param outcome called once, on any thread; must not block
+ * @param metadata applies to commands only
  */
 public record ClientRequest(
         Kind kind,
@@ -23,7 +25,9 @@ public record ClientRequest(
         Optional<InSession> session,
         Consistency consistency,
         Duration within,
-        Consumer<Outcome<Payload>> outcome) {
+        Consumer<Outcome<Payload>> outcome,
+        Metadata metadata) {
+
     public enum Kind {
         /** A command, which may change the state. */
         COMMAND,
@@ -52,7 +56,14 @@ public record ClientRequest(
 
     public ClientRequest(
             Kind kind, Payload payload, Duration within, Consumer<Outcome<Payload>> outcome) {
-        this(kind, payload, Optional.empty(), Consistency.LINEARIZABLE, within, outcome);
+        this(
+                kind,
+                payload,
+                Optional.empty(),
+                Consistency.LINEARIZABLE,
+                within,
+                outcome,
+                Metadata.NONE);
     }
 
     public static ClientRequest query(
@@ -61,7 +72,7 @@ public record ClientRequest(
             Duration within,
             Consumer<Outcome<Payload>> outcome) {
         return new ClientRequest(
-                Kind.QUERY, payload, Optional.empty(), consistency, within, outcome);
+                Kind.QUERY, payload, Optional.empty(), consistency, within, outcome, Metadata.NONE);
     }
 
     public static ClientRequest inSession(
@@ -75,12 +86,24 @@ public record ClientRequest(
                 Optional.of(session),
                 Consistency.LINEARIZABLE,
                 within,
-                outcome);
+                outcome,
+                Metadata.NONE);
     }
 
     /** The same request with another receiver of the outcome. */
     public ClientRequest withOutcomeConsumer(Consumer<Outcome<Payload>> another) {
-        return new ClientRequest(kind, payload, session, consistency, within, another);
+        return new ClientRequest(kind, payload, session, consistency, within, another, metadata);
+    }
+
+    public ClientRequest with(Metadata other) {
+        return other.isEmpty()
+                ? this
+                : new ClientRequest(kind, payload, session, consistency, within, outcome, other);
+    }
+
+    /** The size of the payload and the metadata. */
+    public int sizeBytes() {
+        return payload.size() + metadata.sizeBytes();
     }
 
     /** Whether it is a membership request, which older versions do not support. */

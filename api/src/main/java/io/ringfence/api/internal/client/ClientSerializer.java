@@ -7,6 +7,7 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.internal.proto.ClientProto;
 import io.ringfence.api.internal.wire.ClientWire;
@@ -18,6 +19,7 @@ import io.ringfence.api.internal.wire.RefText;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.Metadata;
 import java.util.Map;
 import java.util.Optional;
 
@@ -63,28 +65,6 @@ public final class ClientSerializer extends SerializerWithStringManifest {
 
     @Override
     public byte[] toBinary(Object message) {
-        if (message instanceof ClientWire.Connect m) {
-            return ClientProto.Knock.newBuilder()
-                    .setReplyTo(refs.text(m.replyTo()))
-                    .setTakesNews(m.acceptsNotifications())
-                    .build()
-                    .toByteArray();
-        }
-        if (message instanceof ClientWire.Connected m) {
-            return ClientProto.Opened.newBuilder()
-                    .setDoor(refs.text(m.gateway()))
-                    .setTakesBundles(m.acceptsBatches())
-                    .setLeads(m.leads())
-                    .build()
-                    .toByteArray();
-        }
-        if (message instanceof ClientWire.ProcessEnded m) {
-            return ClientProto.ProcessEnded.newBuilder()
-                    .setAddress(m.address())
-                    .build()
-                    .toByteArray();
-        }
-        if (message instanceof ClientWire.Request m) return bytes(m);
         if (message instanceof ClientWire.Batch m) {
             return PlainBatches.encode(m, refs)
                     .orElseGet(
@@ -92,11 +72,11 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                                     RequestBatches.encode(
                                             m.requests(), m.acceptsResponseBatch(), this));
         }
-        if (message instanceof ClientWire.Response m) return record(m).toByteArray();
         if (message instanceof ClientWire.ResponseBatch m) {
             return PlainBatches.encode(m).orElseGet(() -> record(m).toByteArray());
         }
-        throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
+        if (message instanceof ClientWire.Response m) return record(m).toByteArray();
+        return builder(message).build().toByteArray();
     }
 
     static ClientProto.AnsweredAll record(ClientWire.ResponseBatch m) {
@@ -112,19 +92,32 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 .build();
     }
 
-    private byte[] bytes(ClientWire.Request request) {
-        if (request instanceof ClientWire.PlainRequest m) {
+    private MessageLite.Builder builder(Object message) {
+        if (message instanceof ClientWire.Connect m) {
+            return ClientProto.Knock.newBuilder()
+                    .setReplyTo(refs.text(m.replyTo()))
+                    .setTakesNews(m.acceptsNotifications());
+        }
+        if (message instanceof ClientWire.Connected m) {
+            return ClientProto.Opened.newBuilder()
+                    .setDoor(refs.text(m.gateway()))
+                    .setTakesBundles(m.acceptsBatches())
+                    .setLeads(m.leads());
+        }
+        if (message instanceof ClientWire.ProcessEnded m) {
+            return ClientProto.ProcessEnded.newBuilder().setAddress(m.address());
+        }
+        if (message instanceof ClientWire.PlainRequest m) {
             return ClientProto.Asked.newBuilder()
                     .setId(m.id())
                     .setChanges(m.isWrite())
                     .setCloses(m.closes())
                     .setPayload(ProtoValues.bytes(m.payload()))
+                    .addAllMetadata(m.metadata().pairs())
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()))
-                    .build()
-                    .toByteArray();
+                    .setReplyTo(refs.text(m.replyTo()));
         }
-        if (request instanceof ClientWire.ReadRequest m) {
+        if (message instanceof ClientWire.ReadRequest m) {
             return ClientProto.AskedToRead.newBuilder()
                     .setId(m.id())
                     .setConsistency(m.consistency().kind().name())
@@ -132,38 +125,31 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .setIndex(m.consistency().index().value())
                     .setQuery(ProtoValues.bytes(m.query()))
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()))
-                    .build()
-                    .toByteArray();
+                    .setReplyTo(refs.text(m.replyTo()));
         }
-        if (request instanceof ClientWire.SessionRequest m) {
+        if (message instanceof ClientWire.SessionRequest m) {
             return ClientProto.AskedInSession.newBuilder()
                     .setId(m.id())
                     .setSession(SessionFormat.record(m.session()))
                     .setPayload(ProtoValues.bytes(m.payload()))
+                    .addAllMetadata(m.metadata().pairs())
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()))
-                    .build()
-                    .toByteArray();
+                    .setReplyTo(refs.text(m.replyTo()));
         }
-        if (request instanceof ClientWire.OpenSessionRequest m) {
+        if (message instanceof ClientWire.OpenSessionRequest m) {
             return ClientProto.AskedForSession.newBuilder()
                     .setId(m.id())
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()))
-                    .build()
-                    .toByteArray();
+                    .setReplyTo(refs.text(m.replyTo()));
         }
-        if (request instanceof ClientWire.WatchRequest m) {
+        if (message instanceof ClientWire.WatchRequest m) {
             return ClientProto.AskedToWatch.newBuilder()
                     .setId(m.id())
                     .setWatch(ProtoValues.bytes(m.watch()))
                     .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()))
-                    .build()
-                    .toByteArray();
+                    .setReplyTo(refs.text(m.replyTo()));
         }
-        throw new AssertionError("no bytes for " + request);
+        throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
     }
 
     /** Throws {@link IllegalArgumentException} if malformed; Akka logs and drops the message. */
@@ -227,7 +213,8 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 r.getCloses(),
                 ProtoValues.payload(r.getPayload()),
                 r.getWithinMillis(),
-                refs.ref(r.getReplyTo()));
+                refs.ref(r.getReplyTo()),
+                Metadata.ofPairs(r.getMetadataList()));
     }
 
     private ClientWire.ReadRequest request(ClientProto.AskedToRead r) {
@@ -254,7 +241,8 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 SessionFormat.inSession(r.getSession()),
                 ProtoValues.payload(r.getPayload()),
                 r.getWithinMillis(),
-                refs.ref(r.getReplyTo()));
+                refs.ref(r.getReplyTo()),
+                Metadata.ofPairs(r.getMetadataList()));
     }
 
     private ClientWire.OpenSessionRequest request(ClientProto.AskedForSession r) {

@@ -9,7 +9,6 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
@@ -90,11 +89,8 @@ public final class DeathWatch {
         private final Set<ActorRef<?>> suspected = new HashSet<>();
 
         static Behavior<Object> create(Consumer<ActorRef<?>> listener, Duration checkInterval) {
-            return Behaviors.setup(
-                    context ->
-                            Behaviors.withTimers(
-                                    timers ->
-                                            new Watcher(context, timers, listener, checkInterval)));
+            return Actors.withTimers(
+                    (context, timers) -> new Watcher(context, timers, listener, checkInterval));
         }
 
         private Watcher(

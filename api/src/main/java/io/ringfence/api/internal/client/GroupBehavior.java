@@ -22,9 +22,7 @@ public final class GroupBehavior {
         return Behaviors.receive(
                 (context, m) -> {
                     if (m instanceof GroupMessage.Submit<C, R> s) {
-                        requester
-                                .request(ClientRequest.Kind.COMMAND, s.command(), s.within())
-                                .thenAccept(s.replyTo()::tell);
+                        requester.submit(s.command(), s.within()).thenAccept(s.replyTo()::tell);
                     } else if (m instanceof GroupMessage.Query<C, R> q) {
                         requester
                                 .query(q.query(), q.consistency(), q.within())

@@ -57,46 +57,26 @@ public final class PendingRequests<T> {
             boolean maybeApplied) {
         private PendingRequest<T> at(T target, long nowMillis) {
             long again = nowMillis + (RESEND_MILLIS << Math.min(sent, DOUBLINGS_MAX));
-            return new PendingRequest<>(
-                    id,
-                    request,
-                    deadlineMillis,
-                    Optional.of(target),
-                    reason,
-                    again,
-                    sent + 1,
-                    maybeApplied);
+            return moved(Optional.of(target), reason, again, sent + 1, maybeApplied);
         }
 
         private PendingRequest<T> requeued(String why) {
-            return new PendingRequest<>(
-                    id, request, deadlineMillis, Optional.empty(), why, due, sent, maybeApplied);
+            return moved(Optional.empty(), why, due, sent, maybeApplied);
         }
 
         /** The receiver has certainly not acted on this copy, so the attempt does not count. */
         private PendingRequest<T> declined(String why, long due) {
-            return new PendingRequest<>(
-                    id,
-                    request,
-                    deadlineMillis,
-                    Optional.empty(),
-                    why,
-                    due,
-                    sent - 1,
-                    maybeApplied);
+            return moved(Optional.empty(), why, due, sent - 1, maybeApplied);
         }
 
         /** The previous receiver may still act on the request. */
         private PendingRequest<T> requeuedInDoubt(String why, long due) {
-            return new PendingRequest<>(
-                    id,
-                    request,
-                    deadlineMillis,
-                    Optional.empty(),
-                    why,
-                    due,
-                    sent,
-                    request.isWrite());
+            return moved(Optional.empty(), why, due, sent, request.isWrite());
+        }
+
+        private PendingRequest<T> moved(
+                Optional<T> to, String why, long due, int sent, boolean inDoubt) {
+            return new PendingRequest<>(id, request, deadlineMillis, to, why, due, sent, inDoubt);
         }
     }
 
@@ -132,13 +112,21 @@ public final class PendingRequests<T> {
     }
 
     /** The size of all requests, by {@link WaitingBytes}. */
-    public long bytes() {
+    long bytes() {
         return bytes;
+    }
+
+    /** Whether the request fits below both limits. Otherwise it is rejected as overloaded. */
+    public boolean admits(ClientRequest request, int countMax, long bytesMax, Duration retry) {
+        if (size() < countMax && WaitingBytes.fits(request.payload(), bytes, bytesMax)) return true;
+        request.outcome()
+                .accept(WaitingBytes.overloaded("requests", size(), bytes, retry.toMillis()));
+        return false;
     }
 
     public void add(ClientRequest request, long nowMillis) {
         this.nowMillis = nowMillis;
-        bytes += WaitingBytes.of(request.payload());
+        bytes += WaitingBytes.of(request);
         long id = ++last;
         long deadline = nowMillis + request.within().toMillis();
         fresh.add(
@@ -309,6 +297,7 @@ public final class PendingRequests<T> {
     public void expire(long nowMillis) {
         this.nowMillis = nowMillis;
         moveFreshToWaiting();
+        if (isNothingDue()) return;
         for (PendingRequest<T> late : overdue()) {
             long id = late.id();
             PendingRequest<T> unsent = waiting.remove(id);
@@ -317,6 +306,14 @@ public final class PendingRequests<T> {
             else expireInFlight(inFlight.remove(id));
         }
         resend();
+    }
+
+    /** The usual case, which a node checks at each tick for each group. */
+    private boolean isNothingDue() {
+        for (PendingRequest<T> each : inFlight.values()) {
+            if (Math.min(each.due(), each.deadlineMillis()) <= nowMillis) return false;
+        }
+        return waiting.isEmpty() && paused.isEmpty();
     }
 
     private void moveFreshToWaiting() {
@@ -387,7 +384,7 @@ public final class PendingRequests<T> {
     }
 
     private void complete(PendingRequest<T> pending, Outcome<Payload> outcome) {
-        bytes -= WaitingBytes.of(pending.request().payload());
+        bytes -= WaitingBytes.of(pending.request());
         pending.request().outcome().accept(finalOutcome(pending, outcome));
     }
 

@@ -44,13 +44,13 @@ public final class RequestBatches {
     /** The size of the batch's payloads in bytes. */
     public static <T> long bytes(List<PendingRequest<T>> batch) {
         long bytes = 0;
-        for (PendingRequest<T> each : batch) bytes += each.request().payload().size();
+        for (PendingRequest<T> each : batch) bytes += each.request().sizeBytes();
         return bytes;
     }
 
     /** A membership request goes alone, because older versions would drop its whole batch. */
     private static int size(ClientRequest request) {
-        return request.isMembershipRequest() ? BYTES_MAX + 1 : request.payload().size();
+        return request.isMembershipRequest() ? BYTES_MAX + 1 : request.sizeBytes();
     }
 
     /** Splits the items, in order, into parts that each fit one message. Sizes are in bytes. */

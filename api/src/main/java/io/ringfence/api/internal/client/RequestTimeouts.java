@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * requests. Thread-safe.
  */
 final class RequestTimeouts {
-    /** A stage is completed at most this late. */
+    /** A stage is completed at most this late, plus one beat of the timer. */
     static final long INTERVAL_MILLIS = 100;
 
     private static final int PURGED_FROM = 64;

@@ -6,13 +6,17 @@ import io.ringfence.api.Consistency;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.client.ClientRequest.Kind;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Metadata;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -23,9 +27,9 @@ import java.util.function.Function;
  * service share this class. Thread-safe. The returned stages never complete exceptionally.
  */
 public final class Requester<C, R> {
-    // The receiver enforces the deadline. This margin covers a receiver that is busy or stopped.
+    // The receiver enforces the deadline. The only guard, after this margin, covers a receiver that
+    // is busy, or whose actor system has terminated.
     private static final Duration GRACE = Duration.ofSeconds(1);
-    private static final Duration WITHIN_MAX = Duration.ofDays(1);
     private static final String ENDED = "this node stops";
     private static final String LATE = "no answer in time: this node is busy, or it stops";
 
@@ -39,6 +43,7 @@ public final class Requester<C, R> {
     private final CompletableFuture<?> terminated;
     private final OpenSessions sessions;
     private final Callbacks callbacks;
+    private volatile Submissions submissions = Submissions.UNOBSERVED;
 
     /**
      * @param commandBytesMax the limit for an encoded command or query
@@ -69,24 +74,58 @@ public final class Requester<C, R> {
         return sessions;
     }
 
-    /** Sends a command or a query. */
-    public CompletionStage<Outcome<R>> request(
-            ClientRequest.Kind kind, C request, Duration within) {
-        return request(request, p -> new ClientRequest(kind, p, bounded(within), outcome -> {}));
+    public void observeBy(Submissions observer) {
+        submissions = observer;
     }
 
-    public CompletionStage<Outcome<R>> request(InSession session, C command, Duration within) {
+    Submissions submissions() {
+        return submissions;
+    }
+
+    public CompletionStage<Outcome<R>> submit(C command, Duration within) {
+        return submit(command, Map.of(), within);
+    }
+
+    public CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
+        return submissions.submit(
+                command, metadata, all -> command(command, Optional.empty(), all, within));
+    }
+
+    public CompletionStage<Outcome<R>> submit(C command, InSession in, Duration within) {
+        return submissions.observe(
+                command, Metadata.NONE, all -> command(command, Optional.of(in), all, within));
+    }
+
+    CompletionStage<Outcome<R>> command(
+            C command, Optional<InSession> in, Metadata metadata, Duration within) {
         return request(
-                command, p -> ClientRequest.inSession(session, p, bounded(within), outcome -> {}));
+                command,
+                payload ->
+                        send(
+                                Kind.COMMAND,
+                                payload,
+                                in,
+                                Consistency.LINEARIZABLE,
+                                metadata,
+                                within));
     }
 
     public CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within) {
         return request(
-                query, p -> ClientRequest.query(p, consistency, bounded(within), outcome -> {}));
+                query,
+                payload ->
+                        send(
+                                Kind.QUERY,
+                                payload,
+                                Optional.empty(),
+                                consistency,
+                                Metadata.NONE,
+                                within));
     }
 
     private CompletionStage<Outcome<R>> request(
-            C request, Function<Payload, ClientRequest> toRequest) {
+            C request, Function<Payload, CompletionStage<Outcome<Payload>>> send) {
         Payload payload;
         try {
             payload = Payload.wrap(codec.encodeCommand(request));
@@ -96,7 +135,7 @@ public final class Requester<C, R> {
         if (payload.size() > commandBytesMax) {
             return rejected(new Rejection.TooLarge(payload.size(), commandBytesMax));
         }
-        return send(toRequest.apply(payload)).thenApply(this::decoded);
+        return send.apply(payload).thenApply(this::decoded);
     }
 
     /** What the command counts while it waits. If it cannot be encoded, sending it reports that. */
@@ -109,12 +148,12 @@ public final class Requester<C, R> {
     }
 
     public CompletionStage<Outcome<OpenedSession>> openSession(Duration within) {
-        return requestRaw(ClientRequest.Kind.OPEN_SESSION, Payload.EMPTY, within)
+        return requestRaw(Kind.OPEN_SESSION, Payload.EMPTY, within)
                 .thenApply(o -> mapped(o, Requester::opened));
     }
 
     public CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within) {
-        return requestRaw(ClientRequest.Kind.CLOSE_SESSION, SessionFormat.encode(session), within)
+        return requestRaw(Kind.CLOSE_SESSION, SessionFormat.encode(session), within)
                 .thenApply(Requester::entry);
     }
 
@@ -123,19 +162,20 @@ public final class Requester<C, R> {
     }
 
     /** Sends an administrative request whose result is an entry id. */
-    public CompletionStage<Outcome<EntryId>> requestRaw(ClientRequest.Kind kind, Duration within) {
+    public CompletionStage<Outcome<EntryId>> requestRaw(Kind kind, Duration within) {
         return requestRaw(kind, Payload.EMPTY, within).thenApply(Requester::entry);
     }
 
     /** Sends a request whose payload and result do not pass through the codec. */
     public CompletionStage<Outcome<Payload>> requestRaw(
-            ClientRequest.Kind kind, Payload payload, Duration within) {
-        return send(new ClientRequest(kind, payload, bounded(within), outcome -> {}));
+            Kind kind, Payload payload, Duration within) {
+        return send(
+                kind, payload, Optional.empty(), Consistency.LINEARIZABLE, Metadata.NONE, within);
     }
 
     /** Long-polls a node. {@link WatchFormat} encodes the payload. */
     CompletionStage<Outcome<Payload>> watch(Payload watch, Duration within) {
-        return requestRaw(ClientRequest.Kind.WATCH, watch, within);
+        return requestRaw(Kind.WATCH, watch, within);
     }
 
     /** Whether the actor system has terminated. */
@@ -147,14 +187,26 @@ public final class Requester<C, R> {
         return codec;
     }
 
-    /**
-     * @param request has a {@link #bounded} timeout. Its outcome consumer is replaced
-     */
-    private CompletableFuture<Outcome<Payload>> send(ClientRequest request) {
-        if (terminated.isDone()) return CompletableFuture.completedFuture(rejectedAtShutdown());
+    private CompletionStage<Outcome<Payload>> send(
+            Kind kind,
+            Payload payload,
+            Optional<InSession> in,
+            Consistency consistency,
+            Metadata metadata,
+            Duration within) {
+        if (terminated.isDone()) return rejected(new Rejection.NotServing(ENDED));
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
-        receiver.accept(
-                request.withOutcomeConsumer(response -> callbacks.complete(outcome, response)));
+        Consumer<Outcome<Payload>> complete = response -> callbacks.complete(outcome, response);
+        ClientRequest request =
+                new ClientRequest(
+                        kind,
+                        payload,
+                        in,
+                        consistency,
+                        Deadline.bounded(within),
+                        complete,
+                        metadata);
+        receiver.accept(request);
         long limit = request.within().toNanos() + GRACE.toNanos();
         callbacks.completeAfter(outcome, request.isWrite() ? LATE_WRITE : LATE_READ, limit);
         return outcome;
@@ -168,13 +220,7 @@ public final class Requester<C, R> {
     /** Decodes the result of {@code Done}. An undecodable result becomes {@code Unknown}. */
     public static <T> Outcome<T> mapped(
             Outcome<Payload> outcome, Function<Outcome.Done<Payload>, T> reading) {
-        if (outcome instanceof Outcome.Rejected<Payload> o) {
-            return new Outcome.Rejected<>(o.rejection());
-        }
-        if (outcome instanceof Outcome.Unknown<Payload> o) {
-            return new Outcome.Unknown<>(o.reason());
-        }
-        Outcome.Done<Payload> done = (Outcome.Done<Payload>) outcome;
+        if (!(outcome instanceof Outcome.Done<Payload> done)) return notDone(outcome);
         try {
             return new Outcome.Done<>(reading.apply(done), done.at(), done.ageMillis());
         } catch (Throwable e) {
@@ -186,18 +232,15 @@ public final class Requester<C, R> {
         }
     }
 
-    /** Clamps a timeout to between zero and one day, which all timers accept. */
-    public static Duration bounded(Duration within) {
-        if (within.isNegative()) return Duration.ZERO;
-        return within.compareTo(WITHIN_MAX) > 0 ? WITHIN_MAX : within;
+    /** The same {@code Rejected} or {@code Unknown}, for a result of another type. */
+    public static <T> Outcome<T> notDone(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected<?> o
+                ? new Outcome.Rejected<>(o.rejection())
+                : new Outcome.Unknown<>(((Outcome.Unknown<?>) outcome).reason());
     }
 
-    private CompletionStage<Outcome<R>> rejected(Rejection rejection) {
+    public static <T> CompletableFuture<Outcome<T>> rejected(Rejection rejection) {
         return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
-    }
-
-    private static <R> Outcome<R> rejectedAtShutdown() {
-        return new Outcome.Rejected<>(new Rejection.NotServing(ENDED));
     }
 
     private Outcome<R> decoded(Outcome<Payload> outcome) {

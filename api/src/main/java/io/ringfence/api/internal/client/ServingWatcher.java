@@ -44,12 +44,8 @@ public final class ServingWatcher extends AbstractBehavior<ServingWatcher.Comman
 
     public static Behavior<Command> create(
             Requester<?, ?> requester, ActorRef<ServingState> subscriber) {
-        return Behaviors.setup(
-                context ->
-                        Behaviors.withTimers(
-                                timers ->
-                                        new ServingWatcher(
-                                                context, timers, requester, subscriber)));
+        return Actors.withTimers(
+                (context, timers) -> new ServingWatcher(context, timers, requester, subscriber));
     }
 
     private ServingWatcher(

@@ -1,17 +1,20 @@
 package io.ringfence.api.internal.client;
 
+import static io.ringfence.api.internal.client.Requester.rejected;
+
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Metadata;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -26,7 +29,9 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     private record Waiting(CompletableFuture<Outcome<OpenedSession>> open, long bytes) {}
 
     private final Requester<C, R> requester;
-    private final TreeSet<Long> outstanding = new TreeSet<>();
+
+    /** In the order of their numbers. */
+    private final Set<Long> outstanding = new LinkedHashSet<>();
 
     /** The commands that wait for the session to open, in order. */
     private final Set<Waiting> waiting = new LinkedHashSet<>();
@@ -36,6 +41,9 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     private CompletableFuture<Outcome<OpenedSession>> opening;
     private Optional<Rejection> closedWith = Optional.empty();
     private long last;
+
+    /** Null until the commands that waited for the session have been sent. */
+    private volatile OpenedSession opened;
 
     /**
      * @param waitingBytesMax the limit for the commands that wait for the session to open
@@ -47,20 +55,30 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
 
     @Override
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
-        Duration limit = Requester.bounded(within);
-        long startedNanos = System.nanoTime();
-        Outcome<OpenedSession> late =
-                new Outcome.Rejected<>(
-                        new Rejection.NotServing(
-                                "no session was opened within " + limit.toMillis() + " ms"));
+        return submit(command, Map.of(), within);
+    }
+
+    @Override
+    public CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
+        Deadline deadline = Deadline.after(within);
+        return requester
+                .submissions()
+                .submit(command, metadata, all -> submit(command, all, deadline));
+    }
+
+    /** For a command that is already observed, and has spent some of its time. */
+    public CompletionStage<Outcome<R>> submit(C command, Metadata metadata, Deadline deadline) {
+        OpenedSession known = opened;
+        if (known != null) return send(known, command, metadata, deadline);
         return requester
                 .callbacks()
-                .completeOnTimeout(awaitOpen(command), late, limit.toNanos())
+                .until(deadline, awaitOpen(command), null)
                 .thenCompose(
                         open ->
                                 open instanceof Outcome.Done<OpenedSession> o
-                                        ? send(o.result(), command, left(limit, startedNanos))
-                                        : CompletableFuture.completedFuture(notSent(open)));
+                                        ? send(o.result(), command, metadata, deadline)
+                                        : rejected(notSent(open, deadline)));
     }
 
     /** A copy of the opening would stay attached to it after its timeout, for up to a day. */
@@ -93,12 +111,12 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
             all = List.copyOf(waiting);
         }
         all.forEach(one -> one.open().complete(outcome));
+        if (outcome instanceof Outcome.Done<OpenedSession> done) opened = done.result();
     }
 
     @Override
     public CompletionStage<Outcome<EntryId>> close(Duration within) {
-        Duration limit = Requester.bounded(within);
-        long startedNanos = System.nanoTime();
+        Deadline deadline = Deadline.after(within);
         CompletableFuture<Outcome<OpenedSession>> started;
         synchronized (this) {
             closedWith = Optional.of(new Rejection.BadRequest("the session was closed"));
@@ -107,12 +125,12 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         if (started == null) return nothingToClose();
         return requester
                 .callbacks()
-                .completeOnTimeout(started.copy(), null, limit.toNanos())
+                .until(deadline, started.copy(), null)
                 .thenCompose(
                         open ->
                                 open == null
                                         ? closeOnceOpen(started)
-                                        : close(open, left(limit, startedNanos)));
+                                        : close(open, deadline.left()));
     }
 
     private CompletionStage<Outcome<EntryId>> close(Outcome<OpenedSession> open, Duration within) {
@@ -132,15 +150,9 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         return CompletableFuture.completedFuture(new Outcome.Done<>(EntryId.ZERO, EntryId.ZERO));
     }
 
-    private static Duration left(Duration limit, long startedNanos) {
-        return limit.minusNanos(System.nanoTime() - startedNanos);
-    }
-
     /** Starts to open the session at the first command, and again after a failed attempt. */
     private synchronized CompletableFuture<Outcome<OpenedSession>> opening() {
-        if (closedWith.isPresent()) {
-            return CompletableFuture.completedFuture(new Outcome.Rejected<>(closedWith.get()));
-        }
+        if (closedWith.isPresent()) return rejected(closedWith.get());
         boolean failed =
                 opening != null
                         && opening.isDone()
@@ -163,16 +175,21 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         return outcome;
     }
 
-    /** A rejection even if the session may have been opened, because the command was not sent. */
-    private static <R> Outcome<R> notSent(Outcome<OpenedSession> open) {
-        if (open instanceof Outcome.Rejected<OpenedSession> o) {
-            return new Outcome.Rejected<>(o.rejection());
-        }
-        String why = ((Outcome.Unknown<OpenedSession>) open).reason();
-        return new Outcome.Rejected<>(new Rejection.NotServing("no session was opened: " + why));
+    /**
+     * A rejection even if the session may have been opened, because the command was not sent.
+     *
+     * @param open null if the deadline came first
+     */
+    private static Rejection notSent(Outcome<OpenedSession> open, Deadline deadline) {
+        if (open instanceof Outcome.Rejected<OpenedSession> o) return o.rejection();
+        return new Rejection.NotServing(
+                open instanceof Outcome.Unknown<OpenedSession> o
+                        ? "no session was opened: " + o.reason()
+                        : "no session was opened within " + deadline.timeout().toMillis() + " ms");
     }
 
-    private CompletionStage<Outcome<R>> send(OpenedSession open, C command, Duration within) {
+    private CompletionStage<Outcome<R>> send(
+            OpenedSession open, C command, Metadata metadata, Deadline deadline) {
         Optional<InSession> numbered;
         synchronized (this) {
             if (closedWith.isPresent()) return rejected(closedWith.get());
@@ -181,13 +198,13 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         if (numbered.isEmpty()) return rejected(new Rejection.Overloaded(RETRY_MILLIS));
         InSession session = numbered.get();
         return requester
-                .request(session, command, within)
+                .command(command, numbered, metadata, deadline.left())
                 .thenApply(outcome -> onOutcome(session, outcome));
     }
 
     /** Empty when as many are outstanding as the replicas remember. */
     private Optional<InSession> number(OpenedSession open) {
-        long lowest = outstanding.isEmpty() ? last + 1 : outstanding.first();
+        long lowest = outstanding.isEmpty() ? last + 1 : outstanding.iterator().next();
         if (last + 1 - lowest >= open.outstandingMax()) return Optional.empty();
         outstanding.add(++last);
         return Optional.of(new InSession(open.id(), last, lowest));
@@ -201,9 +218,5 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
             requester.sessions().remove(session.session());
         }
         return outcome;
-    }
-
-    private static <R> CompletionStage<Outcome<R>> rejected(Rejection rejection) {
-        return CompletableFuture.completedFuture(new Outcome.Rejected<>(rejection));
     }
 }

@@ -17,6 +17,10 @@ public final class WaitingBytes {
 
     private WaitingBytes() {}
 
+    static long of(ClientRequest request) {
+        return (long) OVERHEAD_BYTES + request.sizeBytes();
+    }
+
     public static long of(Payload payload) {
         return (long) OVERHEAD_BYTES + payload.size();
     }

@@ -62,10 +62,9 @@ public final class Watches<C, R> {
         try {
             encoded = Payload.wrap(requester.codec().encodeCommand(query));
         } catch (Throwable e) {
-            Rejection bad = new Rejection.BadRequest(FailureText.of(e));
-            return CompletableFuture.completedFuture(new Outcome.Rejected<>(bad));
+            return Requester.rejected(new Rejection.BadRequest(FailureText.of(e)));
         }
-        Duration wait = within.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : Requester.bounded(within);
+        Duration wait = within.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : Deadline.bounded(within);
         Payload watch = WatchFormat.encode(new WatchFormat.ChangesWatch(encoded, from));
         return requester.watch(watch, wait.plus(GRACE)).thenApply(this::decoded);
     }

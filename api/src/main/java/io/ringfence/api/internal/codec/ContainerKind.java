@@ -2,6 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
+import io.ringfence.api.HashTrieMap;
 import io.ringfence.api.internal.values.Order;
 import java.util.Collection;
 import java.util.Collections;
@@ -123,8 +124,9 @@ enum ContainerKind {
         return null;
     }
 
-    /** What a type of PCollections is read as unless a kind is named; null for other types. */
+    /** What a persistent collection is read as unless a kind is named; null for other types. */
     static Object persistentEmpty(Class<?> declared) {
+        if (declared == HashTrieMap.class) return HashTrieMap.empty();
         if (!declared.getPackageName().equals(PMap.class.getPackageName())) return null;
         for (ContainerKind kind : values()) {
             Object empty = kind.empty(declared);

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /** Writes the values of a type as JSON in one data format, and reads them. Thread-safe. */
 public final class JsonType<T> {
     /** What Java's lenient decoder gives for bytes that are not UTF-8. */
-    private static final char REPLACEMENT = '\uFFFD';
+    static final char REPLACEMENT = '\uFFFD';
 
     private static final int PATH_STEPS_MAX = 8;
 
@@ -41,6 +41,7 @@ public final class JsonType<T> {
     // Created on first use; two threads may each create one.
     private volatile TypedWriter writer;
     private volatile ObjectReader reader;
+    private volatile FlatRecords flat;
 
     private JsonType(JsonMappers mappers, JsonForm form, JavaType declared, boolean first) {
         this.mappers = mappers;
@@ -63,6 +64,13 @@ public final class JsonType<T> {
     /** This type for a state machine version. Version 0 implies the first data format. */
     JsonType<T> forVersion(int version) {
         return version == 0 ? new JsonType<>(mappers, JsonForm.WHOLE, declared, true) : this;
+    }
+
+    /**
+     * Whether no Jackson module can define the JSON of a class, so that it is that of its fields.
+     */
+    public boolean isOfFields() {
+        return mappers.hasNoModules();
     }
 
     boolean isFirstFormat() {
@@ -94,6 +102,16 @@ public final class JsonType<T> {
         return writer;
     }
 
+    private FlatRecords flat() {
+        if (flat == null) {
+            flat =
+                    first || !isOfFields() || form == JsonForm.WHOLE
+                            ? FlatRecords.NONE
+                            : FlatRecords.of(declared.getRawClass(), mapper());
+        }
+        return flat;
+    }
+
     /** Reads all that {@link #write} gives in this data format. */
     ObjectReader reader() {
         if (reader == null) {
@@ -107,6 +125,9 @@ public final class JsonType<T> {
      * @throws IllegalArgumentException if the value cannot be written as JSON
      */
     byte[] write(T value) {
+        byte[] direct = flat().write(value);
+        if (direct != null) return direct;
+
         try {
             return first
                     ? mapper().writerFor(declared).writeValueAsBytes(value)
@@ -143,6 +164,9 @@ public final class JsonType<T> {
      * @throws IllegalArgumentException if the bytes are not a valid value of this type
      */
     T read(byte[] bytes) {
+        @SuppressWarnings("unchecked") // a record of the declared type
+        T direct = (T) flat().read(bytes);
+        if (direct != null) return direct;
         String text = new String(bytes, StandardCharsets.UTF_8);
         if (text.indexOf(REPLACEMENT) >= 0 || RawSurrogates.isNeededFor(text)) {
             return read(reader(), new ByteArrayInputStream(bytes));

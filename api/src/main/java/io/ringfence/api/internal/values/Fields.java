@@ -65,4 +65,13 @@ public record Fields(
             throw new IllegalArgumentException(field + " is not accessible", e);
         }
     }
+
+    /** Sets a stored field that is not final. */
+    static void set(Field field, Object owner, Object value) {
+        try {
+            field.set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw new IllegalArgumentException(field + " is not accessible", e);
+        }
+    }
 }

@@ -36,7 +36,8 @@ public final class ValueText {
         return of(value) + " (" + value.getClass().getName() + ")";
     }
 
-    static String typeOf(Object value) {
+    /** The name of the value's class, without its package. */
+    public static String typeOf(Object value) {
         Class<?> type = value instanceof Enum<?> e ? e.getDeclaringClass() : value.getClass();
         return type.getSimpleName().isEmpty() ? type.getName() : type.getSimpleName();
     }

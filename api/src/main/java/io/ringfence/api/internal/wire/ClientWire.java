@@ -6,6 +6,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientSerializer;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Metadata;
 import java.util.List;
 
 /** A message between a service and a node, which {@link ClientSerializer} serializes. */
@@ -62,8 +63,19 @@ public sealed interface ClientWire {
             boolean closes,
             Payload payload,
             long withinMillis,
-            ActorRef<ToService> replyTo)
-            implements Request {}
+            ActorRef<ToService> replyTo,
+            Metadata metadata)
+            implements Request {
+        public PlainRequest(
+                long id,
+                boolean isWrite,
+                boolean closes,
+                Payload payload,
+                long withinMillis,
+                ActorRef<ToService> replyTo) {
+            this(id, isWrite, closes, payload, withinMillis, replyTo, Metadata.NONE);
+        }
+    }
 
     /** A query that allows an older state, or needs a given entry. */
     record ReadRequest(
@@ -79,8 +91,18 @@ public sealed interface ClientWire {
             InSession session,
             Payload payload,
             long withinMillis,
-            ActorRef<ToService> replyTo)
-            implements Request {}
+            ActorRef<ToService> replyTo,
+            Metadata metadata)
+            implements Request {
+        public SessionRequest(
+                long id,
+                InSession session,
+                Payload payload,
+                long withinMillis,
+                ActorRef<ToService> replyTo) {
+            this(id, session, payload, withinMillis, replyTo, Metadata.NONE);
+        }
+    }
 
     record OpenSessionRequest(long id, long withinMillis, ActorRef<ToService> replyTo)
             implements Request {}

@@ -1,5 +1,7 @@
 package io.ringfence.api.internal.wire;
 
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import java.nio.charset.StandardCharsets;
 
@@ -79,6 +81,30 @@ public final class FieldReader {
         Payload value = Payload.slice(bytes, at, end - at);
         at = end;
         return value;
+    }
+
+    /** See {@link FieldWriter#session}. Null if the field does not match. */
+    public InSession session(int field) {
+        int end = message(field);
+        int idEnd = message(1);
+        long epoch = fixed(1);
+        long index = fixed(2);
+        end(idEnd);
+        long sequence = fixed(2);
+        long below = fixed(3);
+        end(end);
+        expect(
+                isInRange(epoch)
+                        && isInRange(index)
+                        && isInRange(sequence)
+                        && below > 0
+                        && below <= sequence);
+        return failed ? null : new InSession(EntryId.of(epoch, index), sequence, below);
+    }
+
+    /** Whether the number can be an epoch, an index or a time. */
+    public static boolean isInRange(long number) {
+        return number > 0 && number < Long.MAX_VALUE;
     }
 
     /** Only ASCII matches, because other text has to be validated. */

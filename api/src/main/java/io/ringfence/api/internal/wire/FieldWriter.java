@@ -1,6 +1,7 @@
 package io.ringfence.api.internal.wire;
 
 import com.google.protobuf.CodedOutputStream;
+import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -14,6 +15,11 @@ import java.nio.ByteOrder;
 public final class FieldWriter {
     /** The size of a field of type {@code sfixed64}. */
     public static final int FIXED_BYTES = 9;
+
+    private static final int SESSION_CONTENT_BYTES = 2 + 4 * FIXED_BYTES;
+
+    /** The size of a field that {@link #session} writes. */
+    public static final int SESSION_BYTES = 2 + SESSION_CONTENT_BYTES;
 
     static final int VARINT = 0;
     static final int FIXED = 1;
@@ -71,6 +77,16 @@ public final class FieldWriter {
         value.copyTo(bytes, at);
         at += value.size();
         return this;
+    }
+
+    /** An {@code InSession}, which has the same fields in all {@code .proto} files. */
+    public FieldWriter session(int field, InSession command) {
+        return message(field, SESSION_CONTENT_BYTES)
+                .message(1, 2 * FIXED_BYTES)
+                .fixed(1, command.session().epoch().value())
+                .fixed(2, command.session().index().value())
+                .fixed(2, command.sequence())
+                .fixed(3, command.acknowledgedBelow());
     }
 
     public byte[] toByteArray() {

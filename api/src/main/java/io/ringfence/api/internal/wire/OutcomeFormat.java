@@ -95,13 +95,11 @@ public final class OutcomeFormat {
     }
 
     private static Rejection rejection(ClientProto.Rejection record) {
-        switch (record.getRejectionCase()) {
-            case NOT_SERVING -> {
-                return new Rejection.NotServing(record.getNotServing());
-            }
+        return switch (record.getRejectionCase()) {
+            case NOT_SERVING -> new Rejection.NotServing(record.getNotServing());
             case OVERLOADED_RETRY_AFTER_MILLIS -> {
                 long retryAfterMillis = record.getOverloadedRetryAfterMillis();
-                return record.hasOverloadedReason()
+                yield record.hasOverloadedReason()
                         ? new Rejection.Overloaded(
                                 retryAfterMillis,
                                 record.getOverloadedReason(),
@@ -111,28 +109,21 @@ public final class OutcomeFormat {
             case TOO_LARGE -> {
                 ProtoValues.present(
                         record.getTooLarge().hasBytes() && record.getTooLarge().hasBytesMax());
-                return new Rejection.TooLarge(
+                yield new Rejection.TooLarge(
                         record.getTooLarge().getBytes(), record.getTooLarge().getBytesMax());
             }
-            case FAILED -> {
-                return new Rejection.Failed(record.getFailed());
-            }
-            case SESSION_EXPIRED -> {
-                return new Rejection.SessionExpired(
-                        ProtoValues.entryId(record.getSessionExpired()));
-            }
+            case FAILED -> new Rejection.Failed(record.getFailed());
+            case SESSION_EXPIRED ->
+                    new Rejection.SessionExpired(ProtoValues.entryId(record.getSessionExpired()));
             case SESSIONS_FULL -> {
                 ClientProto.Rejection.SessionsFull full = record.getSessionsFull();
                 ProtoValues.present(full.hasReason() && full.hasRetryAfterMillis());
-                return new Rejection.SessionsFull(full.getReason(), full.getRetryAfterMillis());
+                yield new Rejection.SessionsFull(full.getReason(), full.getRetryAfterMillis());
             }
-            case CHANGES_GONE_FIRST -> {
-                return new Rejection.ChangesGone(Index.of(record.getChangesGoneFirst()));
-            }
-            case BAD_REQUEST -> {
-                return new Rejection.BadRequest(record.getBadRequest());
-            }
+            case CHANGES_GONE_FIRST ->
+                    new Rejection.ChangesGone(Index.of(record.getChangesGoneFirst()));
+            case BAD_REQUEST -> new Rejection.BadRequest(record.getBadRequest());
             default -> throw new IllegalArgumentException("a rejection of no known kind");
-        }
+        };
     }
 }

@@ -6,31 +6,47 @@ import static io.ringfence.api.internal.wire.FieldWriter.delimitedBytes;
 import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes batches of plain requests, and of {@code Done} outcomes, in one pass (ADR 0055). Each
- * method returns empty for other batches. The fields are those of {@code client.proto}.
+ * Encodes batches of requests without metadata, and of {@code Done} outcomes, in one pass (ADR
+ * 0055). Each method returns empty for other batches. The fields are those of {@code client.proto}.
  */
 public final class PlainBatches {
     private static final Payload REQUEST_MANIFEST = Payload.utf8("C1:Asked");
+    private static final Payload SESSION_MANIFEST = Payload.utf8("C1:AskedInSession");
     private static final int FLAG_BYTES = 2;
     private static final int ENTRY_ID_BYTES = 2 * FIXED_BYTES;
 
     private PlainBatches() {}
 
-    private static int requestBytes(ClientWire.PlainRequest m, Payload replyTo) {
+    /** Null unless the request is a command or a linearizable query, without metadata. */
+    private static Payload payload(ClientWire.Request request) {
+        if (request instanceof ClientWire.SessionRequest m && m.metadata().isEmpty()) {
+            return m.payload();
+        }
+        return request instanceof ClientWire.PlainRequest m && !m.closes() && m.metadata().isEmpty()
+                ? m.payload()
+                : null;
+    }
+
+    private static Payload manifest(ClientWire.Request m) {
+        return m instanceof ClientWire.SessionRequest ? SESSION_MANIFEST : REQUEST_MANIFEST;
+    }
+
+    private static int requestBytes(ClientWire.Request m, Payload replyTo) {
         return 2 * FIXED_BYTES
-                + FLAG_BYTES
-                + delimitedBytes(m.payload().size())
+                + (m instanceof ClientWire.SessionRequest ? FieldWriter.SESSION_BYTES : FLAG_BYTES)
+                + delimitedBytes(payload(m).size())
                 + delimitedBytes(replyTo.size());
     }
 
-    private static int oneBytes(int requestBytes) {
-        return delimitedBytes(REQUEST_MANIFEST.size()) + delimitedBytes(requestBytes);
+    private static int oneBytes(ClientWire.Request m, int requestBytes) {
+        return delimitedBytes(manifest(m).size()) + delimitedBytes(requestBytes);
     }
 
     public static Optional<byte[]> encode(ClientWire.Batch batch, RefText refs) {
@@ -38,21 +54,18 @@ public final class PlainBatches {
         ActorRef<?> service = batch.requests().get(0).replyTo();
         Payload replyTo = Payload.utf8(refs.text(service));
         int size = FLAG_BYTES;
-        for (ClientWire.Request each : batch.requests()) {
-            if (!(each instanceof ClientWire.PlainRequest m)
-                    || m.closes()
-                    || !m.replyTo().equals(service)) return Optional.empty();
-            size += delimitedBytes(oneBytes(requestBytes(m, replyTo)));
+        for (ClientWire.Request m : batch.requests()) {
+            if (payload(m) == null || !m.replyTo().equals(service)) return Optional.empty();
+            size += delimitedBytes(oneBytes(m, requestBytes(m, replyTo)));
         }
         FieldWriter out = new FieldWriter(size);
-        for (ClientWire.Request each : batch.requests()) {
-            ClientWire.PlainRequest m = (ClientWire.PlainRequest) each;
+        for (ClientWire.Request m : batch.requests()) {
             int requestSize = requestBytes(m, replyTo);
-            out.message(1, oneBytes(requestSize))
-                    .bytes(1, REQUEST_MANIFEST)
-                    .message(2, requestSize);
-            out.fixed(1, m.id()).varint(2, m.isWrite() ? 1 : 0).bytes(3, m.payload());
-            out.fixed(4, m.withinMillis()).bytes(5, replyTo);
+            out.message(1, oneBytes(m, requestSize)).bytes(1, manifest(m)).message(2, requestSize);
+            out.fixed(1, m.id());
+            if (m instanceof ClientWire.SessionRequest s) out.session(2, s.session());
+            else out.varint(2, ((ClientWire.PlainRequest) m).isWrite() ? 1 : 0);
+            out.bytes(3, payload(m)).fixed(4, m.withinMillis()).bytes(5, replyTo);
         }
         return Optional.of(out.varint(2, 1).toByteArray());
     }
@@ -64,10 +77,13 @@ public final class PlainBatches {
         ActorRef<ClientWire.ToService> service = null;
         while (in.hasMessage(1)) {
             int end = in.message(1);
-            in.expect(in.bytes(1).equals(REQUEST_MANIFEST));
+            Payload manifest = in.bytes(1);
+            boolean inSession = manifest.equals(SESSION_MANIFEST);
+            in.expect(inSession || manifest.equals(REQUEST_MANIFEST));
             in.expect(in.message(2) == end);
             long id = in.fixed(1);
-            boolean changes = in.varint(2) != 0;
+            InSession session = inSession ? in.session(2) : null;
+            boolean changes = inSession || in.varint(2) != 0;
             Payload payload = in.bytes(3);
             long withinMillis = in.fixed(4);
             if (!in.hasMessage(5)) return Optional.empty();
@@ -80,8 +96,11 @@ public final class PlainBatches {
             }
             in.end(end);
             all.add(
-                    new ClientWire.PlainRequest(
-                            id, changes, false, payload, withinMillis, service));
+                    inSession
+                            ? new ClientWire.SessionRequest(
+                                    id, session, payload, withinMillis, service)
+                            : new ClientWire.PlainRequest(
+                                    id, changes, false, payload, withinMillis, service));
         }
         in.expect(in.varint(2) == 1 && !all.isEmpty());
         return in.matched() ? Optional.of(new ClientWire.Batch(all, true)) : Optional.empty();

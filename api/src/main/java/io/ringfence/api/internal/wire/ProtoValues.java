@@ -1,6 +1,8 @@
 package io.ringfence.api.internal.wire;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.ringfence.api.internal.proto.CommonProto;
 import io.ringfence.protocol.EntryId;
@@ -13,6 +15,18 @@ public final class ProtoValues {
     /** Throws {@link IllegalArgumentException} for a missing field, instead of using a default. */
     public static void present(boolean all) {
         if (!all) throw new IllegalArgumentException("a field is missing");
+    }
+
+    /**
+     * @param problem the start of the message of the {@link IllegalArgumentException} for malformed
+     *     bytes. Sessions may store that message, so it must not change
+     */
+    public static <T> T parse(Parser<T> parser, byte[] bytes, String problem) {
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException(problem + ": " + e.getMessage(), e);
+        }
     }
 
     /** Shares the payload's immutable bytes. */

@@ -26,15 +26,14 @@ public final class SessionFormat {
     }
 
     public static OpenedSession opened(Payload result, EntryId at) {
-        try {
-            ClientProto.SessionOpened record =
-                    ClientProto.SessionOpened.parseFrom(result.toByteArray());
-            ProtoValues.present(record.hasTtlMillis() && record.hasRepliesMax());
-            Duration timeToLive = Duration.ofMillis(record.getTtlMillis());
-            return new OpenedSession(at, timeToLive, record.getRepliesMax());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no opened session: " + e.getMessage(), e);
-        }
+        ClientProto.SessionOpened record =
+                ProtoValues.parse(
+                        ClientProto.SessionOpened.parser(),
+                        result.toByteArray(),
+                        "no opened session");
+        ProtoValues.present(record.hasTtlMillis() && record.hasRepliesMax());
+        Duration timeToLive = Duration.ofMillis(record.getTtlMillis());
+        return new OpenedSession(at, timeToLive, record.getRepliesMax());
     }
 
     /** Encodes the request to close a session. */
@@ -43,11 +42,9 @@ public final class SessionFormat {
     }
 
     public static EntryId toClose(Payload session) {
-        try {
-            return ProtoValues.entryId(CommonProto.EntryId.parseFrom(session.toByteArray()));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no session: " + e.getMessage(), e);
-        }
+        return ProtoValues.entryId(
+                ProtoValues.parse(
+                        CommonProto.EntryId.parser(), session.toByteArray(), "no session"));
     }
 
     public static ByteString encode(InSession session) {

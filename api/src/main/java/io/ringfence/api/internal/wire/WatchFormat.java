@@ -1,6 +1,5 @@
 package io.ringfence.api.internal.wire;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
 import io.ringfence.api.internal.proto.ClientProto;
@@ -46,19 +45,7 @@ public final class WatchFormat {
         }
     }
 
-    private interface Reading<T> {
-        T read() throws InvalidProtocolBufferException;
-    }
-
     private WatchFormat() {}
-
-    private static <T> T read(String what, Reading<T> reading) {
-        try {
-            return reading.read();
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("no " + what + ": " + e.getMessage(), e);
-        }
-    }
 
     public static Payload encode(Watch watch) {
         ClientProto.Watch.Builder record = ClientProto.Watch.newBuilder();
@@ -77,7 +64,7 @@ public final class WatchFormat {
 
     public static Watch watch(Payload bytes) {
         ClientProto.Watch record =
-                read("watch", () -> ClientProto.Watch.parseFrom(bytes.toByteArray()));
+                ProtoValues.parse(ClientProto.Watch.parser(), bytes.toByteArray(), "no watch");
         switch (record.getWatchCase()) {
             case CHANGES -> {
                 ClientProto.Watch.Changes changes = record.getChanges();
@@ -109,7 +96,7 @@ public final class WatchFormat {
 
     public static Changes<Payload> changes(Payload bytes) {
         ClientProto.Changes record =
-                read("changes", () -> ClientProto.Changes.parseFrom(bytes.toByteArray()));
+                ProtoValues.parse(ClientProto.Changes.parser(), bytes.toByteArray(), "no changes");
         ProtoValues.present(record.hasNext());
         return new Changes<>(
                 record.getChangesList().stream().map(WatchFormat::change).toList(),
@@ -132,13 +119,14 @@ public final class WatchFormat {
 
     public static ServingStates servingStates(Payload bytes) {
         ClientProto.ServingStates r =
-                read("states", () -> ClientProto.ServingStates.parseFrom(bytes.toByteArray()));
+                ProtoValues.parse(
+                        ClientProto.ServingStates.parser(), bytes.toByteArray(), "no states");
         ProtoValues.present(r.hasTeller() && r.hasLast());
         List<ServingState> states = r.getStatesList().stream().map(WatchFormat::state).toList();
         return new ServingStates(r.getTeller(), r.getLast(), states);
     }
 
-    private static ClientProto.ServingState record(ServingState state) {
+    public static ClientProto.ServingState record(ServingState state) {
         ClientProto.ServingState.Builder record = ClientProto.ServingState.newBuilder();
         if (state instanceof ServingState.NotServing s) record.setNotServing(s.reason());
         else if (state instanceof ServingState.Serving s) record.setEpoch(s.epoch().value());
@@ -147,7 +135,7 @@ public final class WatchFormat {
         return record.build();
     }
 
-    private static ServingState state(ClientProto.ServingState record) {
+    public static ServingState state(ClientProto.ServingState record) {
         return switch (record.getServingCase()) {
             case NOT_SERVING -> new ServingState.NotServing(record.getNotServing());
             case EPOCH -> new ServingState.Serving(Term.of(record.getEpoch()));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.api.internal.ManualTimer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Finds calls that do not return, with a timer that the test advances. */
@@ -48,5 +49,15 @@ class CallMonitorTest {
         monitor.enter("query");
         timer.advance(1);
         assertThat(reports).containsExactly("query 250");
+    }
+
+    @Test
+    void checksOfDifferentGroupsShareABeatAndNoneIsEarly() {
+        long milli = 1_000_000;
+        assertThat(
+                        LongStream.of(1, 10, 25)
+                                .map(now -> now * milli + CallMonitor.untilBeat(now * milli, 50)))
+                .containsOnly(75 * milli);
+        assertThat(CallMonitor.untilBeat(3 * milli, 1)).isEqualTo(milli);
     }
 }

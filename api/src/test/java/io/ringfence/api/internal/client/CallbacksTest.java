@@ -100,7 +100,18 @@ class CallbacksTest {
         CompletableFuture<String> stage = new CompletableFuture<>();
         CompletableFuture<String> thread = new CompletableFuture<>();
         stage.thenAccept(late -> thread.complete(Thread.currentThread().getName()));
-        new Callbacks("test", dispatcher).completeOnTimeout(stage, "late", 1);
+        new Callbacks("test", dispatcher).until(Deadline.after(Duration.ZERO), stage, "late");
         assertThat(thread).succeedsWithin(PATIENCE).asString().startsWith("ringfence-callbacks");
+    }
+
+    /** A command that is sent after its deadline would be unknown instead of rejected. */
+    @Test
+    void aResultAfterTheDeadlineIsLateEvenBeforeTheTimerFires() {
+        CompletableFuture<String> stage = new CompletableFuture<>();
+        CompletableFuture<String> awaited =
+                new Callbacks("test", dispatcher)
+                        .until(Deadline.after(Duration.ZERO), stage, "late");
+        stage.complete("open");
+        assertThat(awaited).succeedsWithin(PATIENCE).isEqualTo("late");
     }
 }

@@ -199,14 +199,26 @@ class ClientSerializerTest {
                 chance.nextBytes(bytes);
                 Payload payload = Payload.wrap(bytes);
                 boolean rare = chance.nextInt(50) == 0;
+                InSession session =
+                        new InSession(
+                                EntryId.of(3, 1 + chance.nextLong(1L << 60)),
+                                9 + round,
+                                1 + chance.nextInt(9));
                 requests.add(
-                        new ClientWire.PlainRequest(
-                                chance.nextLong(),
-                                chance.nextBoolean(),
-                                rare,
-                                payload,
-                                chance.nextInt(9_000),
-                                service.getRef()));
+                        chance.nextBoolean()
+                                ? new ClientWire.SessionRequest(
+                                        chance.nextLong(),
+                                        session,
+                                        payload,
+                                        chance.nextInt(9_000),
+                                        service.getRef())
+                                : new ClientWire.PlainRequest(
+                                        chance.nextLong(),
+                                        chance.nextBoolean(),
+                                        rare,
+                                        payload,
+                                        chance.nextInt(9_000),
+                                        service.getRef()));
                 EntryId at = EntryId.of(1 + chance.nextInt(300), 1 + chance.nextLong(1L << 60));
                 answers.add(
                         new ClientWire.Response(

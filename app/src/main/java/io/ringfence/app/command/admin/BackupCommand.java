@@ -8,6 +8,7 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.fence.internal.DurableFile;
+import io.ringfence.internal.client.Deadline;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.internal.client.HttpStream;
@@ -30,7 +31,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -46,13 +46,10 @@ import picocli.CommandLine.Parameters;
         })
 public final class BackupCommand extends ClientCommand {
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
-    private static final long WRITE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(30);
+    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(30);
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final int UNAVAILABLE = 503;
-
-    /** The statuses that are retried: no leader is serving, or the leader is overloaded. */
-    private static final List<Integer> RETRYABLE = List.of(429, UNAVAILABLE, 504);
 
     private static final int MEGABYTE = 1_000_000;
 
@@ -77,12 +74,12 @@ public final class BackupCommand extends ClientCommand {
 
     /** Requests a snapshot, and returns its index. A retry is harmless. */
     private long requestSnapshot() throws InterruptedException {
-        long startNanos = System.nanoTime();
+        Deadline end = Deadline.in(REQUEST_TIMEOUT);
         HttpRequest request = client().request("/v1/snapshot").as("POST");
         while (true) {
             Result result = client().outcomeOf(request);
-            boolean late = System.nanoTime() - startNanos > REQUEST_TIMEOUT_NANOS;
-            if (late || result.response().filter(r -> RETRYABLE.contains(r.status())).isEmpty()) {
+            boolean busy = result.isUnserved() || result.kind() == Result.Kind.OVERLOADED;
+            if (!busy || result.response().isEmpty() || end.isOver()) {
                 HttpResponse response = client().requireServed(request, result);
                 return Json.of(NodeCalls.requireSuccess(response)).path("index").asLong();
             }
@@ -93,15 +90,14 @@ public final class BackupCommand extends ClientCommand {
 
     private BackupHeader save(long index, OutputStream out)
             throws IOException, InterruptedException {
-        long startNanos = System.nanoTime();
+        Deadline end = Deadline.in(WRITE_TIMEOUT);
         while (true) {
             HttpRequest request = client().request("/v1/backup?index=" + index);
             try (HttpStream response = client().open(request)) {
                 Optional<HttpResponse> refusal = response.errorResponse();
                 if (refusal.isEmpty()) return save(response.body(IDLE_TIMEOUT), out);
                 String detail = NodeCalls.detail(refusal.get());
-                boolean late = System.nanoTime() - startNanos > WRITE_TIMEOUT_NANOS;
-                if (refusal.get().status() != UNAVAILABLE || late) {
+                if (refusal.get().status() != UNAVAILABLE || end.isOver()) {
                     throw new CommandFailure(Exit.REJECTED, "no backup: " + detail);
                 }
                 console.err().println(detail);

@@ -5,6 +5,8 @@ import static io.ringfence.app.command.support.Table.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import java.util.ArrayList;
@@ -18,7 +20,7 @@ import picocli.CommandLine.Parameters;
         description = "Shows the outboxes of an application's group, and resumes blocked ones.",
         synopsisSubcommandLabel = "COMMAND")
 public final class OutboxCommands {
-    /** One line for each outbox that is not being delivered, with the reason. */
+    /** One line for each outbox that is not being delivered, and for each that has dead letters. */
     static List<String> problems(JsonNode outboxes) {
         List<String> lines = new ArrayList<>();
         for (JsonNode each : outboxes) {
@@ -29,6 +31,16 @@ public final class OutboxCommands {
                                         + each.path("name").asText()
                                         + ": "
                                         + each.path("problem").asText()));
+            }
+            long dead = each.path("deadLetters").asLong();
+            if (dead > 0) {
+                lines.add(
+                        Table.plain(
+                                "outbox "
+                                        + each.path("name").asText()
+                                        + ": "
+                                        + dead
+                                        + (dead == 1 ? " dead letter" : " dead letters")));
             }
         }
         return lines;
@@ -141,6 +153,58 @@ public final class OutboxCommands {
             return printResult(
                     sendForJson(client().request(path).as("POST")),
                     "accepted the position of " + name + "; delivery continues");
+        }
+    }
+
+    /** Changes one dead letter, or all of an outbox. */
+    abstract static class DeadLetterCommand extends ClientCommand {
+        @Parameters(index = "0", paramLabel = "OUTBOX", description = "The name of the outbox.")
+        private String name;
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "E/I.P",
+                description =
+                        "The dead letter, as inspect dead-letters prints its id, such as 3/1207.0.")
+        private String event;
+
+        @Option(names = "--all", description = "All dead letters of the outbox.")
+        private boolean all;
+
+        final int send(String action, String done) {
+            if (all == (event != null)) {
+                throw new CommandFailure(
+                        Exit.USAGE, "give either the id of a dead letter or --all");
+            }
+            String path =
+                    "/v1/outboxes/%s/dead-letters/%s?%s"
+                            .formatted(
+                                    NodeCalls.escaped(name),
+                                    action,
+                                    all ? "all=true" : "event=" + NodeCalls.escaped(event));
+            return printResult(
+                    sendForJson(client().request(path).as("POST")),
+                    done
+                            + (all ? " all dead letters" : " the dead letter " + event)
+                            + " of "
+                            + name);
+        }
+    }
+
+    @Command(name = "retry", description = "Appends dead letters to their outbox again.")
+    public static final class Retry extends DeadLetterCommand {
+        @Override
+        public Integer call() {
+            return send("retry", "retried");
+        }
+    }
+
+    @Command(name = "drop", description = "Removes dead letters. This cannot be undone.")
+    public static final class Drop extends DeadLetterCommand {
+        @Override
+        public Integer call() {
+            return send("drop", "dropped");
         }
     }
 }

@@ -88,8 +88,8 @@ public final class StatusCommand extends ClientCommand {
         }
         for (JsonNode r : replicas) heap(r.path("heap")).ifPresent(lines::add);
         lines.addAll(clocks(cluster.path("clock")));
-        String rules = cluster.path("rules").path("summary").asText("");
-        if (!rules.isEmpty()) lines.add(rules);
+        String versions = cluster.path("rules").path("summary").asText("");
+        if (!versions.isEmpty()) lines.add(versions);
         NodeCalls.noQuorum(cluster)
                 .filter(message -> lines.stream().noneMatch(line -> line.contains(message)))
                 .ifPresent(lines::add);
@@ -225,7 +225,8 @@ public final class StatusCommand extends ClientCommand {
     private static String serving(JsonNode r) {
         if (!isReachable(r)) {
             long age = r.path("ageMillis").asLong();
-            return age < 0 ? "never seen" : "seen " + age / 1000 + "s ago";
+            // A node keeps the statuses only of the rounds that it was asked for.
+            return age < 0 ? "unreachable" : "seen " + age / 1000 + "s ago";
         }
         JsonNode serving = r.path("serving");
         String state = serving.path("state").asText();

@@ -5,9 +5,7 @@ import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
-import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
-import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
 import java.util.List;
 import java.util.Optional;
@@ -78,10 +76,10 @@ public final class GetCommand extends ClientCommand {
     @Override
     public Integer call() {
         if (prefix) {
-            KeyCommands.forPages(client(), key, "&" + consistency.query(), this::print);
+            KeyCommands.forValues(this, key, consistency.query(), this::print);
             return Exit.OK;
         }
-        HttpResponse value = client().send(read(key));
+        HttpResponse value = client().send(client().key(key).query(consistency.query()));
         if (options.json) {
             console.out().println(Json.text(json(key, value)));
             return Exit.OK;
@@ -92,26 +90,15 @@ public final class GetCommand extends ClientCommand {
         return Exit.OK;
     }
 
-    private HttpRequest read(String one) {
-        return client().key(one).query(consistency.query());
-    }
-
-    /** Prints a page of keys, and returns whether the output is closed. */
-    private boolean print(List<String> keys) {
-        List<HttpResponse> values =
-                client().sendAllUnchecked(keys.stream().map(this::read).toList());
-        for (int i = 0; i < keys.size(); i++) {
-            if (KeyCommands.isGone(values.get(i))) continue;
-            HttpResponse value = NodeCalls.requireSuccess(values.get(i));
-            if (options.json) {
-                console.out().println(Json.text(json(keys.get(i), value)));
-                continue;
-            }
-            console.out().println(Table.plain(keys.get(i)));
-            console.out().write(value.body(), 0, value.body().length);
-            console.out().println();
+    /** Prints one of the keys of a prefix. */
+    private void print(String name, HttpResponse value) {
+        if (options.json) {
+            console.out().println(Json.text(json(name, value)));
+            return;
         }
-        return console.isUnread();
+        console.out().println(Table.plain(name));
+        console.out().write(value.body(), 0, value.body().length);
+        console.out().println();
     }
 
     private static ObjectNode json(String key, HttpResponse value) {

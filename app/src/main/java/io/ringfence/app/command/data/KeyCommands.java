@@ -11,8 +11,10 @@ import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.machines.RegistryCommand;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -175,16 +177,41 @@ public final class KeyCommands {
         String after = "";
         boolean more = true;
         while (more) {
-            JsonNode listing =
-                    Json.of(
-                            client.send(
-                                    client.request(path + "&after=" + NodeCalls.escaped(after))));
+            HttpRequest page = client.request(path + "&after=" + NodeCalls.escaped(after));
+            JsonNode listing = Json.of(client.send(page));
             List<String> keys = new ArrayList<>();
             for (JsonNode item : listing.path("items")) keys.add(item.path("key").asText());
             boolean last = keys.isEmpty() || isLast.test(keys);
             more = listing.path("more").asBoolean() && !last;
             if (more) after = keys.get(keys.size() - 1);
         }
+    }
+
+    /**
+     * Passes each key with a prefix, and the response with its value, to {@code print}. Stops early
+     * if the output is closed.
+     *
+     * @param query a query parameter for all reads, as {@code name=value}
+     */
+    static void forValues(
+            ClientCommand command,
+            String prefix,
+            String query,
+            BiConsumer<String, HttpResponse> print) {
+        NodeCalls client = command.client();
+        forPages(
+                client,
+                prefix,
+                "&" + query,
+                keys -> {
+                    var reads = keys.stream().map(key -> client.key(key).query(query)).toList();
+                    Iterator<String> names = keys.iterator();
+                    for (HttpResponse value : client.sendAllUnchecked(reads)) {
+                        String key = names.next();
+                        if (!isGone(value)) print.accept(key, NodeCalls.requireSuccess(value));
+                    }
+                    return command.console.isUnread();
+                });
     }
 
     /** Whether another client deleted the key after it was listed. */

@@ -8,7 +8,6 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
-import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.http.StrictJson;
 import io.ringfence.http.Utf8;
 import io.ringfence.internal.client.HttpResponse;
@@ -16,7 +15,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -49,25 +47,13 @@ public final class KeyFiles {
 
         @Override
         public Integer call() {
-            KeyCommands.forPages(client(), prefix, "", this::print);
+            KeyCommands.forValues(this, prefix, "consistency=linearizable", this::print);
             return Exit.OK;
         }
 
-        /** Prints a page of keys, and returns whether the output is closed. */
-        private boolean print(List<String> keys) {
-            List<HttpResponse> responses =
-                    client().sendAllUnchecked(keys.stream().map(client()::key).toList());
-            for (int i = 0; i < keys.size(); i++) {
-                HttpResponse response = responses.get(i);
-                if (KeyCommands.isGone(response)) continue;
-                ObjectNode line = Json.object().put("key", keys.get(i));
-                console.out()
-                        .println(
-                                Json.text(
-                                        Json.putValue(
-                                                line, NodeCalls.requireSuccess(response).body())));
-            }
-            return console.isUnread();
+        private void print(String key, HttpResponse value) {
+            ObjectNode line = Json.putValue(Json.object().put("key", key), value.body());
+            console.out().println(Json.text(line));
         }
     }
 

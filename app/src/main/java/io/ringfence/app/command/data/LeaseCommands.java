@@ -9,13 +9,12 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
+import io.ringfence.client.EntryId;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.machines.LeaseCommand;
 import io.ringfence.machines.ListLeases;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -48,32 +47,18 @@ public final class LeaseCommands {
         return "/v1/leases/" + NodeCalls.escaped(name);
     }
 
-    /** The fencing token of a lease, {@code EPOCH/INDEX}. */
-    record Token(long epoch, long index) {
-        private static final Pattern TEXT = Pattern.compile("(\\d{1,18})/(\\d{1,18})");
-
-        static final class Converter implements ITypeConverter<Token> {
-            @Override
-            public Token convert(String text) {
-                Matcher matcher = TEXT.matcher(text);
-                if (!matcher.matches()) {
-                    throw new TypeConversionException(
-                            "'" + text + "' is not a token: an epoch and an index, such as 3/17");
-                }
-                return new Token(
-                        Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2)));
-            }
-        }
-
-        private static Token of(JsonNode response) {
-            JsonNode token = response.path("token");
-            return new Token(token.path("epoch").asLong(), token.path("index").asLong());
-        }
-
+    /** Reads the fencing token of a lease, {@code EPOCH/INDEX}. */
+    static final class TokenConverter implements ITypeConverter<EntryId> {
         @Override
-        public String toString() {
-            return epoch + "/" + index;
+        public EntryId convert(String text) {
+            if (text.matches("\\d{1,18}/\\d{1,18}")) return EntryId.parse(text);
+            throw new TypeConversionException(
+                    "'" + text + "' is not a token: an epoch and an index, such as 3/17");
         }
+    }
+
+    private static EntryId token(JsonNode lease) {
+        return new EntryId(lease.at("/token/epoch").asLong(), lease.at("/token/index").asLong());
     }
 
     /** A command that writes, and prints the resulting lease. */
@@ -82,7 +67,7 @@ public final class LeaseCommands {
             long expiresInMillis = lease.path("expiresInMillis").asLong();
             String end = expiresInMillis > 0 ? "expires in " + expiresInMillis + " ms" : "released";
             return printResult(
-                    lease, "%s, token %s, %s".formatted(Table.plain(name), Token.of(lease), end));
+                    lease, "%s, token %s, %s".formatted(Table.plain(name), token(lease), end));
         }
     }
 
@@ -129,9 +114,9 @@ public final class LeaseCommands {
                 names = "--token",
                 paramLabel = "E/I",
                 required = true,
-                converter = Token.Converter.class,
+                converter = TokenConverter.class,
                 description = "The token that acquire printed.")
-        private Token token;
+        private EntryId token;
 
         final ObjectNode tokenBody() {
             ObjectNode body = Json.object();
@@ -216,7 +201,7 @@ public final class LeaseCommands {
                             .formatted(
                                     Table.plain(name),
                                     Table.plain(lease.path("holder").asText()),
-                                    Token.of(lease),
+                                    token(lease),
                                     lease.path("expiresInMillis").asLong()));
         }
     }
@@ -245,7 +230,7 @@ public final class LeaseCommands {
                             table.row(
                                     item.path("name").asText(),
                                     item.path("holder").asText(),
-                                    Token.of(item),
+                                    token(item),
                                     "%.1f s"
                                             .formatted(
                                                     item.path("expiresInMillis").asLong()

@@ -6,6 +6,7 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.client.EntryId;
 import io.ringfence.internal.client.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -59,9 +60,9 @@ public final class PutCommand extends ClientCommand {
                 names = "--token",
                 paramLabel = "E/I",
                 required = true,
-                converter = LeaseCommands.Token.Converter.class,
+                converter = LeaseCommands.TokenConverter.class,
                 description = "The token that lease acquire printed.")
-        LeaseCommands.Token token;
+        EntryId token;
     }
 
     private byte[] bytes() {

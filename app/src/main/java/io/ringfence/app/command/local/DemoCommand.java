@@ -12,19 +12,13 @@ import io.ringfence.app.demo.DemoSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(name = "demo", description = "Runs a whole group on this machine. Ctrl-C stops it.")
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends LocalCommand {
     private final Console console;
     private final LoadedSettings loaded;
-
-    @Spec private CommandSpec spec;
 
     @Option(
             names = "--nodes",
@@ -77,10 +71,6 @@ public final class DemoCommand implements Callable<Integer> {
         List<String> arguments = new ArrayList<>();
         if (profile != null) arguments.addAll(List.of("--profile", profile));
         loaded.path().ifPresent(path -> arguments.addAll(List.of("--config", path.toString())));
-        try {
-            return new DemoSettings(nodes, directory, httpPort, arguments);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage());
-        }
+        return validated(() -> new DemoSettings(nodes, directory, httpPort, arguments));
     }
 }

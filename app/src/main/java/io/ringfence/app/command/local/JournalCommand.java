@@ -7,6 +7,7 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.LoadedSettings;
+import io.ringfence.app.command.support.Table;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.inspection.InspectionFailure;
@@ -33,13 +34,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "journal",
@@ -53,11 +50,9 @@ public final class JournalCommand {
                         + "its snapshots, and what is missing or damaged. It changes nothing.",
                 "Exits with 1 when something is missing or damaged."
             })
-    public static final class Inspect implements Callable<Integer> {
+    public static final class Inspect extends LocalCommand {
         private final Console console;
         private final LoadedSettings settings;
-
-        @Spec private CommandSpec spec;
 
         @Option(
                 names = "--data-dir",
@@ -66,6 +61,12 @@ public final class JournalCommand {
         private Path dataDirectory;
 
         @Mixin private NodeCommand.DatabaseOptions database;
+
+        @Option(
+                names = "--group",
+                paramLabel = "NAME",
+                description = "Show only this group (default: all groups).")
+        private String group;
 
         @Option(
                 names = "--last",
@@ -87,7 +88,7 @@ public final class JournalCommand {
             Logging.useStandardError();
             try (JournalInspection inspection = open()) {
                 boolean intact = true;
-                for (String persistenceId : inspection.persistenceIds()) {
+                for (String persistenceId : selected(inspection.persistenceIds())) {
                     ReplicaInspection replica = new ReplicaInspection(persistenceId, last);
                     intact &= replica.inspect(inspection);
                     if (json) console.out().println(Json.text(replica.json()));
@@ -99,31 +100,37 @@ public final class JournalCommand {
             }
         }
 
+        private List<String> selected(List<String> all) {
+            if (group == null) return all;
+            List<String> ofGroup = all.stream().filter(id -> groupOf(id).equals(group)).toList();
+            if (!ofGroup.isEmpty()) return ofGroup;
+            List<String> groups = all.stream().map(Inspect::groupOf).distinct().toList();
+            throw new CommandFailure(
+                    Exit.REJECTED,
+                    "the journal has no group "
+                            + Table.plain(group)
+                            + "; it has "
+                            + (groups.isEmpty() ? "none" : String.join(", ", groups)));
+        }
+
+        /** A persistence id ends with {@code GROUP|REPLICA}. */
+        private static String groupOf(String persistenceId) {
+            String[] parts = persistenceId.split("\\|");
+            return parts[Math.max(0, parts.length - 2)];
+        }
+
         /** The command line takes precedence over the environment, which may be a node's. */
         private JournalInspection open() throws InterruptedException {
-            boolean directory = spec.commandLine().getParseResult().hasMatchedOption("--data-dir");
-            boolean database = spec.commandLine().getParseResult().hasMatchedOption("--jdbc-url");
-            if (directory && database) {
+            boolean directory = isTyped("--data-dir");
+            if (directory && isTyped("--jdbc-url")) {
                 throw usageError("--data-dir and --jdbc-url exclude each other");
             }
-            Optional<Database> named = directory ? Optional.empty() : externalDatabase();
+            Optional<Database> named = directory ? Optional.empty() : validated(database::database);
             if (named.isPresent()) return JournalInspection.of(named.get());
             if (dataDirectory != null) {
                 return JournalInspection.ofDirectory(dataDirectory, settings.all());
             }
             throw usageError("give --data-dir or --jdbc-url, to say where the journal is");
-        }
-
-        private Optional<Database> externalDatabase() {
-            try {
-                return database.database();
-            } catch (IllegalArgumentException e) {
-                throw usageError(e.getMessage());
-            }
-        }
-
-        private ParameterException usageError(String sentence) {
-            return new ParameterException(spec.commandLine(), sentence);
         }
     }
 

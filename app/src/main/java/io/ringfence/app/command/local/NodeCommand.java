@@ -24,28 +24,22 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "node",
         description = "Runs one node with its replica in the foreground. SIGTERM stops it.")
-public final class NodeCommand implements Callable<Integer> {
+public final class NodeCommand extends LocalCommand {
     private static final ConfigValue ON = ConfigValueFactory.fromAnyRef(true);
     private static final List<String> TOKEN_SETTINGS =
             List.of("ringfence.node.http-token", "ringfence.node.http-token-file");
 
     private final LoadedSettings loaded;
-
-    @Spec private CommandSpec spec;
 
     @Option(
             names = "--replica",
@@ -174,7 +168,7 @@ public final class NodeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (json) Logging.useJson();
-        NodeSettings settings = settings();
+        NodeSettings settings = validated(this::settings);
         if (stopAtEndOfInput) stopAtEndOfInput();
         try {
             return new Node(settings, loaded.all()).run();
@@ -185,37 +179,31 @@ public final class NodeCommand implements Callable<Integer> {
 
     private NodeSettings settings() {
         if (voters.isEmpty() && !join && !reader) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw usageError(
                     "Missing required option: '--voters=ID', or --join for a replica that joins a"
                             + " group that exists");
         }
         Config file = loaded.file();
         if (join) file = file.withValue("ringfence.join", ON);
         if (reader) file = file.withValue("ringfence.reader", ON);
-        try {
-            return new NodeSettings(
-                    ReplicaId.of(replica),
-                    voters.stream().map(String::strip).toList(),
-                    new HostPort(host, port),
-                    Optional.ofNullable(bind),
-                    seeds,
-                    contactPoints,
-                    new HttpAddress(httpHost, httpPort),
-                    protection.toProtection(token()),
-                    dataDirectory,
-                    database.database(),
-                    Optional.ofNullable(profile),
-                    file);
-        } catch (IllegalArgumentException | StartupException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage());
-        }
+        return new NodeSettings(
+                ReplicaId.of(replica),
+                voters.stream().map(String::strip).toList(),
+                new HostPort(host, port),
+                Optional.ofNullable(bind),
+                seeds,
+                contactPoints,
+                new HttpAddress(httpHost, httpPort),
+                protection.toProtection(token()),
+                dataDirectory,
+                database.database(),
+                Optional.ofNullable(profile),
+                file);
     }
 
     /** Only a token on the command line is the same after a restart, and so a usage error. */
     private Optional<Token> token() {
-        boolean typed = spec.commandLine().getParseResult().hasMatchedOption("--http-token");
-        int exit = typed ? Exit.USAGE : Exit.REJECTED;
+        int exit = isTyped("--http-token") ? Exit.USAGE : Exit.REJECTED;
         Optional<Token> token = ClientOptions.token(protection.token, protection.tokenFile, exit);
         if (token.isEmpty()) TOKEN_SETTINGS.forEach(this::requireNotNull);
         return token;

@@ -28,29 +28,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Commands that recover a group from a stopped replica, or restore it from a backup. */
 public final class RecoveryCommands {
     private RecoveryCommands() {}
-
-    /** Reports an invalid option as a usage error. */
-    private static <T> T validated(CommandSpec spec, Supplier<T> option) {
-        try {
-            return option.get();
-        } catch (IllegalArgumentException | StartupException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage());
-        }
-    }
 
     /** The options that name the replica of a data directory. */
     static final class ReplicaOptions {
@@ -85,11 +71,9 @@ public final class RecoveryCommands {
                     + " clients were told that it was done. Without --yes, the command changes"
                     + " nothing, prints what would be lost and how to continue, and ends with 1."
             })
-    public static final class RecoverGroup implements Callable<Integer> {
+    public static final class RecoverGroup extends LocalCommand {
         private final Console console;
         private final LoadedSettings settings;
-
-        @Spec private CommandSpec spec;
 
         @Mixin private ReplicaOptions replica;
 
@@ -123,8 +107,8 @@ public final class RecoveryCommands {
         @Override
         public Integer call() throws InterruptedException {
             Logging.useStandardError();
-            GroupReplica chosen = validated(spec, replica::toGroupReplica);
-            Optional<Database> external = validated(spec, database::database);
+            GroupReplica chosen = validated(replica::toGroupReplica);
+            Optional<Database> external = validated(database::database);
             try (StoppedNode node =
                     StoppedNode.open(chosen, dataDirectory, external, settings.file())) {
                 ReplicaState state = node.state();
@@ -268,13 +252,11 @@ public final class RecoveryCommands {
                     + " and fencing tokens continue above those of the old group, which must not"
                     + " run any more."
             })
-    public static final class Restore implements Callable<Integer> {
+    public static final class Restore extends LocalCommand {
         private static final int MEGABYTE = 1_000_000;
 
         private final Console console;
         private final LoadedSettings settings;
-
-        @Spec private CommandSpec spec;
 
         @Parameters(paramLabel = "FILE", description = "As backup saved it.")
         private Path file;
@@ -298,8 +280,8 @@ public final class RecoveryCommands {
         @Override
         public Integer call() throws InterruptedException {
             Logging.useStandardError();
-            GroupReplica chosen = validated(spec, replica::toGroupReplica);
-            Optional<Database> external = validated(spec, database::database);
+            GroupReplica chosen = validated(replica::toGroupReplica);
+            Optional<Database> external = validated(database::database);
             try (DataInputStream in =
                     new DataInputStream(new BufferedInputStream(Input.file(file)))) {
                 BackupHeader header = BackupHeader.read(in);

@@ -54,10 +54,6 @@ public final class Json {
     }
 
     public static String text(JsonNode json) {
-        try {
-            return Mapper.INSTANCE.writeValueAsString(json);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("no text for " + json.getNodeType(), e);
-        }
+        return json.toString();
     }
 }

@@ -237,14 +237,11 @@ public final class NodeCalls {
 
     /** Calls {@link #sendUnchecked} concurrently, and returns the responses in request order. */
     public List<HttpResponse> sendAllUnchecked(List<HttpRequest> requests) {
+        List<CompletableFuture<HttpResponse>> pending = new ArrayList<>();
+        for (HttpRequest request : requests) {
+            pending.add(CompletableFuture.supplyAsync(() -> sendUnchecked(request), threads));
+        }
         try {
-            List<CompletableFuture<HttpResponse>> pending =
-                    requests.stream()
-                            .map(
-                                    r ->
-                                            CompletableFuture.supplyAsync(
-                                                    () -> sendUnchecked(r), threads))
-                            .toList();
             return pending.stream().map(CompletableFuture::join).toList();
         } catch (CompletionException e) {
             if (e.getCause() instanceof CommandFailure failure) throw failure;

@@ -2,7 +2,6 @@ package io.ringfence.app.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.app.Main;
 import io.ringfence.app.command.CommandProcess;
 import io.ringfence.app.command.ServedCommands;
 import io.ringfence.app.command.Terminal;
@@ -20,8 +19,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** {@code lock} with real programs, against a group that serves. */
+/** {@code lock} with real programs, against a group that serves. Tests that wait overlap. */
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
 class LockCommandTest extends ServedCommands {
@@ -60,6 +61,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void lockWaitsForAHeldLease() {
         assertThat(run("lease", "acquire", "busy", "--holder", "another", "--ttl", "10m")).isZero();
         assertThat(run("lock", "busy", "--wait", "0s", "--", "true")).isEqualTo(Exit.REJECTED);
@@ -79,15 +81,19 @@ class LockCommandTest extends ServedCommands {
     }
 
     @Test
-    void theCommandIsTerminatedWhenTheLeaseIsLost() throws IOException {
-        String script = "echo $RINGFENCE_LOCK_TOKEN >" + file("token") + "; exec sleep 100";
+    @Execution(ExecutionMode.CONCURRENT)
+    void theCommandAndItsOrphansAreTerminatedWhenTheLeaseIsLost() throws IOException {
+        String script =
+                "echo $RINGFENCE_LOCK_TOKEN >" + file("token") + "; " + orphan() + "exec sleep 100";
         var locked =
                 CompletableFuture.supplyAsync(
                         () -> run("lock", "lost", "--ttl", "6s", "--", "sh", "-c", script));
+        String pid = written("orphan");
         String[] release = {"lease", "release", "lost", "--token", written("token")};
         assertThat(new Terminal().run(group().port(), release)).isZero();
         assertThat(locked.join()).isEqualTo(Exit.UNKNOWN);
         assertThat(terminal.err()).contains("the lease lost was lost", "nobody holds lost");
+        assertThat(nextHolderFinds("lost", pid)).isFalse();
     }
 
     @Test
@@ -99,14 +105,10 @@ class LockCommandTest extends ServedCommands {
 
     /** Starts {@code lock} in its own process, so that it can receive signals. */
     private static ProcessBuilder lock(String... words) {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        String classes = System.getProperty("java.class.path");
-        ProcessBuilder builder =
-                new ProcessBuilder(java.toString(), "-cp", classes, Main.class.getName(), "lock");
-        builder.command().addAll(1, CommandProcess.QUICK_START);
+        ProcessBuilder builder = CommandProcess.java(List.of(), "lock");
         builder.command().addAll(List.of(words));
         builder.environment().putAll(Terminal.environment(group().port()));
-        return builder.redirectErrorStream(true);
+        return builder;
     }
 
     /** Waits until the lease is held, and has been renewed. */
@@ -126,9 +128,10 @@ class LockCommandTest extends ServedCommands {
     }
 
     /** Whether a process of the first holder was still running when the next one got the lease. */
-    private boolean nextHolderFinds(String lease, String pid) {
+    private boolean nextHolderFinds(String lease, String pids) {
         // The command line of a zombie is empty.
-        String script = "test -n \"$(tr '\\0' ' ' </proc/" + pid + "/cmdline 2>/dev/null)\"";
+        String script =
+                "cd /proc; for p in " + pids + "; do grep -qs . $p/cmdline && exit 0; done; exit 1";
         int code = run("lock", lease, "--", "sh", "-c", script);
         assertThat(code).as(terminal.err()).isBetween(0, 1);
         return code == 0;
@@ -136,55 +139,24 @@ class LockCommandTest extends ServedCommands {
 
     /** The sleep is an orphan: no process of the command is its parent. */
     private String orphan() {
-        return "sh -c 'sleep 99 & echo $! >" + file("pid") + "; exit'; sleep 88";
+        return "sh -c 'sleep 99 & echo $! >" + file("orphan") + "; exit'; ";
     }
 
     @Test
-    void sigtermStopsTheCommandAndReleasesTheLease() throws Exception {
-        String script = "sleep 100 & echo $! >" + file("pid") + "; wait";
+    @Execution(ExecutionMode.CONCURRENT)
+    void sigtermStopsTheCommandAndItsOrphansAndThenReleasesTheLease() throws Exception {
+        String script = orphan() + "sleep 100 & echo $! >" + file("pid") + "; wait";
         Process lock = lock("stopped", "--ttl", "1m", "--", "sh", "-c", script).start();
         String pid = written("pid");
         lock.destroy();
-        assertThat(nextHolderFinds("stopped", pid)).isFalse();
+        assertThat(nextHolderFinds("stopped", pid + " " + written("orphan"))).isFalse();
         assertThat(lock.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(lock.exitValue()).isEqualTo(143);
     }
 
     @Test
     @Tag("ci")
-    void orphansAreTerminatedBeforeTheLeaseIsReleased() throws Exception {
-        Process lock = lock("orphans", "--ttl", "1m", "--", "sh", "-c", orphan()).start();
-        String pid = written("pid");
-        lock.destroy();
-        assertThat(nextHolderFinds("orphans", pid)).isFalse();
-        assertThat(lock.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    }
-
-    @Test
-    @Tag("ci")
-    void orphansAreTerminatedWhenTheLeaseIsLost() throws IOException {
-        String script = "echo $RINGFENCE_LOCK_TOKEN >" + file("token") + "; " + orphan();
-        var locked =
-                CompletableFuture.supplyAsync(
-                        () ->
-                                new Terminal()
-                                        .run(
-                                                group().port(),
-                                                "lock",
-                                                "taken",
-                                                "--",
-                                                "sh",
-                                                "-c",
-                                                script));
-        String pid = written("pid");
-        String[] release = {"lease", "release", "taken", "--token", written("token")};
-        assertThat(run(release)).isZero();
-        assertThat(locked.join()).isEqualTo(Exit.UNKNOWN);
-        assertThat(nextHolderFinds("taken", pid)).isFalse();
-    }
-
-    @Test
-    @Tag("ci")
+    @Execution(ExecutionMode.CONCURRENT)
     void aCleanUpThatHangsIsKilledBeforeTheLeaseIsReleased() throws Exception {
         String cleanUp = "sleep 99 & echo $! >" + file("pid") + "; wait; wait";
         String script =
@@ -199,6 +171,7 @@ class LockCommandTest extends ServedCommands {
 
     @Test
     @Tag("ci")
+    @Execution(ExecutionMode.CONCURRENT)
     void lockWaitsForBackgroundProcesses() throws IOException {
         String work =
                 "until [ -e " + file("go") + " ]; do sleep 0.1; done; echo done >" + file("x");
@@ -227,6 +200,7 @@ class LockCommandTest extends ServedCommands {
     /** A terminal sends Ctrl-C to both {@code lock} and the command. */
     @Test
     @Tag("ci")
+    @Execution(ExecutionMode.CONCURRENT)
     void aCommandThatCleansUpAfterCtrlCIsWaitedFor() throws Exception {
         String script =
                 "trap 'echo x >%s; until [ -e %s ]; do sleep 0.1; done; echo y >%s; exit 5' INT;"

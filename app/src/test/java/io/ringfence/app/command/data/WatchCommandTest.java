@@ -20,9 +20,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** {@code watch} against a fake node with scripted responses. */
 @Timeout(60)
+@Execution(ExecutionMode.CONCURRENT)
 class WatchCommandTest {
     private static final String FIRST =
             """

@@ -10,7 +10,7 @@ import io.ringfence.GroupBackup;
 import io.ringfence.ReplicaHost;
 import io.ringfence.TestPorts;
 import io.ringfence.api.Outcome;
-import io.ringfence.app.Main;
+import io.ringfence.app.command.CommandProcess;
 import io.ringfence.app.command.Terminal;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.machines.AtomicCounter;
@@ -141,7 +141,10 @@ class StoppedNodeTest {
     @Tag("ci")
     void aServiceRestartsAfterRootInspectedItsJournal() throws Exception {
         Path directory = ofAService();
-        assertOwnersStay(directory, Exit.OK, "journal", "inspect");
+        assertOwnersStay(directory, Exit.OK, "journal", "inspect", "--group", "counter");
+        assertThat(terminal.out()).contains("counter|r1");
+        assertOwnersStay(directory, Exit.REJECTED, "journal", "inspect", "--group", "other");
+        assertThat(terminal.err()).contains("no group other; it has counter");
         String[] recover = {"recover-group", "--group", "counter", "--replica", "r1"};
         assertOwnersStay(directory, Exit.REJECTED, recover);
         assertThat(terminal.out()).contains("Nothing is changed yet");
@@ -161,20 +164,11 @@ class StoppedNodeTest {
                     programs.resolve(name),
                     StandardCopyOption.COPY_ATTRIBUTES);
         }
-        ProcessBuilder command =
-                new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "journal",
-                        "inspect",
-                        "--data-dir",
-                        directory.toString());
+        String[] line = {"journal", "inspect", "--data-dir", directory.toString()};
+        ProcessBuilder command = CommandProcess.java(List.of(), line);
         command.environment().put("PATH", programs.toString());
         Path said = temporary.resolve("said");
-        Process process = command.redirectErrorStream(true).redirectOutput(said.toFile()).start();
+        Process process = command.redirectOutput(said.toFile()).start();
         assertThat(process.waitFor()).as(Files.readString(said)).isZero();
         assertThat(owners(directory).values()).allMatch(has -> has.contains("uid=0"));
     }

@@ -91,4 +91,12 @@ class TableTest {
                         paused -> assertThat(paused).contains("was leader"),
                         now -> assertThat(now).contains("leader").doesNotContain("was"));
     }
+
+    @Test
+    void aReplicaWithoutAStatusIsNotSaidToHaveNeverRun() throws JsonProcessingException {
+        String cluster =
+                "{\"replicas\": [{\"replica\": \"r1\", \"reachable\": false, \"ageMillis\": -1}]}";
+
+        assertThat(StatusCommand.lines(Json.read(cluster)).get(1)).endsWith(" unreachable");
+    }
 }

@@ -10,16 +10,27 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /** Keeps a fixed number of requests in flight: each response starts the next request. */
-final class ClosedLoop {
+public final class ClosedLoop {
     private static final long LATENCY_MAX = TimeUnit.MINUTES.toNanos(2);
     private static final int DIGITS = 3;
     private static final long PAUSE_MILLIS = 10;
     private static final long DRAIN_SECONDS = 30;
 
     /** The results of one period. */
-    record Measured(long done, double seconds, double p50Millis, double p99Millis, long failed) {
-        double perSecond() {
+    public record Measured(
+            long done, double seconds, double p50Millis, double p99Millis, long failed) {
+        public double perSecond() {
             return done / seconds;
+        }
+
+        /** This period and another one together, with the higher latencies. */
+        Measured plus(Measured other) {
+            return new Measured(
+                    done + other.done,
+                    seconds + other.seconds,
+                    Math.max(p50Millis, other.p50Millis),
+                    Math.max(p99Millis, other.p99Millis),
+                    failed + other.failed);
         }
     }
 
@@ -36,21 +47,21 @@ final class ClosedLoop {
         this.ended = new CountDownLatch(outstanding);
     }
 
-    static ClosedLoop start(Supplier<CompletableFuture<?>> request, int outstanding) {
+    public static ClosedLoop start(Supplier<CompletableFuture<?>> request, int outstanding) {
         ClosedLoop loop = new ClosedLoop(request, outstanding);
         for (int i = 0; i < outstanding; i++) loop.next();
         return loop;
     }
 
     /** Starts a new period, and discards earlier results. */
-    void reset() {
+    public void reset() {
         latencies.reset();
         failed.reset();
         begun = System.nanoTime();
     }
 
     /** The results since {@link #reset}, or since the start. */
-    Measured measured() {
+    public Measured measured() {
         Histogram histogram = latencies.getIntervalHistogram();
         return new Measured(
                 histogram.getTotalCount(),
@@ -70,7 +81,7 @@ final class ClosedLoop {
      *
      * @throws IllegalStateException on timeout, with the first failure as its cause
      */
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         finish();
         if (!ended.await(DRAIN_SECONDS, TimeUnit.SECONDS)) {
             throw new IllegalStateException(

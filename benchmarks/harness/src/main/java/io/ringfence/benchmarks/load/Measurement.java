@@ -3,8 +3,10 @@ package io.ringfence.benchmarks.load;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +48,10 @@ public final class Measurement {
     private final Peer peer;
     private final Site site;
     private final Servers servers;
+
+    /** A median would leave out the turns with the snapshots of a large state. */
+    private final Map<String, ClosedLoop.Measured> totals = new LinkedHashMap<>();
+
     private volatile boolean done;
 
     private Measurement(Task task) throws Exception {
@@ -127,23 +133,20 @@ public final class Measurement {
             boolean reads = task.figure() == Figure.READS;
             Supplier<CompletableFuture<?>> request =
                     reads ? () -> client.get(anyKey()) : () -> client.put(anyKey(), value);
-            WarmUp.run(
-                    servers,
-                    request,
-                    task.outstanding().stream().distinct().toList(),
-                    task.warmUpSeconds());
+            new WarmUp(servers, request, task).run();
             for (int outstanding : task.outstanding()) {
                 if (task.interleaved()) awaitTurn();
-                String what =
-                        task.about()
-                                + (reads ? "reads, " : "writes, ")
-                                + outstanding
-                                + " outstanding";
+                String what = task.about(outstanding);
                 if (task.figure() == Figure.WRK) besideWrk(request, outstanding);
                 else if (task.figure() == Figure.DELAYS) delayed(what, request, outstanding);
                 else measure(what + ": ", ClosedLoop.start(request, outstanding));
             }
             if (task.interleaved()) awaitTurn();
+            if (task.interleaved()) {
+                totals.forEach(
+                        (what, all) ->
+                                result(what + "a second, in all turns together", all.perSecond()));
+            }
             if (task.figure() == Figure.SIZES) operate(request);
         }
     }
@@ -209,7 +212,10 @@ public final class Measurement {
         result(what + "p50, ms", measured.p50Millis());
         result(what + "p99, ms", measured.p99Millis());
         result(what + "servers' CPU time for each, µs", used.toNanos() / 1e3 / measured.done());
-        if (measured.failed() > 0) result(what + "failed", measured.failed());
+        totals.merge(what, measured, ClosedLoop.Measured::plus);
+        if (measured.failed() == 0) return;
+        say("a request failed: " + loop.failure());
+        result(what + "failed", measured.failed());
     }
 
     /** Returns a client once a write has succeeded, which proves that a leader is elected. */

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
  * @param peer the system's {@link Peer} class
  * @param outstanding the numbers of requests in flight, with one period for each
  * @param interleaved whether the process waits for a line of input before each period
- * @param warmUpSeconds the duration of the load before the first period
+ * @param warmUpSeconds the shortest duration of the load before the first period
+ * @param warmUpSecondsMax the duration after which that load no longer waits for the compilers
  * @param directory for the servers' data
  */
 public record Task(
@@ -20,6 +21,7 @@ public record Task(
         List<Integer> outstanding,
         boolean interleaved,
         int warmUpSeconds,
+        int warmUpSecondsMax,
         int seconds,
         int keys,
         int valueBytes,
@@ -29,7 +31,7 @@ public record Task(
 
     public static final int USUAL_VALUE_BYTES = 100;
 
-    private static final int WORDS = 9;
+    private static final int WORDS = 10;
 
     /** The command line arguments of the process. */
     public List<String> words() {
@@ -39,6 +41,7 @@ public record Task(
                 outstanding.stream().map(String::valueOf).collect(Collectors.joining(",")),
                 String.valueOf(interleaved),
                 String.valueOf(warmUpSeconds),
+                String.valueOf(warmUpSecondsMax),
                 String.valueOf(seconds),
                 String.valueOf(keys),
                 String.valueOf(valueBytes),
@@ -50,6 +53,14 @@ public record Task(
         String size = "%,d keys of %,d bytes".formatted(keys, valueBytes);
         if (figure == Figure.SIZES) return "one node with " + size + ": ";
         return keys == USUAL_KEYS && valueBytes == USUAL_VALUE_BYTES ? "" : size + ": ";
+    }
+
+    /** The prefix of the results of one load. */
+    String about(int requests) {
+        return about()
+                + (figure == Figure.READS ? "reads, " : "writes, ")
+                + requests
+                + " outstanding";
     }
 
     static Task of(String... words) {
@@ -65,6 +76,7 @@ public record Task(
                 Integer.parseInt(words[5]),
                 Integer.parseInt(words[6]),
                 Integer.parseInt(words[7]),
-                Path.of(words[8]));
+                Integer.parseInt(words[8]),
+                Path.of(words[9]));
     }
 }

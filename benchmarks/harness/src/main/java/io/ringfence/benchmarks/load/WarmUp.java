@@ -1,7 +1,10 @@
 package io.ringfence.benchmarks.load;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -12,48 +15,71 @@ final class WarmUp {
     /** The compilers are quiet when they take less than this share of the CPU time. */
     private static final double QUIET = 0.1;
 
+    /** Code that runs rarely, such as that of snapshots, is compiled in bursts. */
+    private static final int QUIET_ROUNDS = 3;
+
     /** One round runs each load once. */
     private static final long ROUND_MILLIS = 6_000;
 
-    private static final int ROUNDS_MAX = 50;
+    private static final int FIRST_MINUTE_ROUNDS = 10;
 
-    private WarmUp() {}
+    private final Servers servers;
+    private final Supplier<CompletableFuture<?>> request;
+    private final Task task;
 
-    /**
-     * @param loads the numbers of outstanding requests, because each runs through other code
-     * @param secondsMin 0 for no warm-up
-     */
-    static void run(
-            Servers servers,
-            Supplier<CompletableFuture<?>> request,
-            List<Integer> loads,
-            int secondsMin)
-            throws InterruptedException {
+    /** What each number of outstanding requests has achieved so far. */
+    private final Map<Integer, ClosedLoop.Measured> totals = new TreeMap<>();
+
+    WarmUp(Servers servers, Supplier<CompletableFuture<?>> request, Task task) {
+        this.servers = servers;
+        this.request = request;
+        this.task = task;
+    }
+
+    /** Reports the first minute too, if the warm-up takes that long. */
+    void run() throws InterruptedException {
+        int secondsMin = task.warmUpSeconds();
         if (secondsMin == 0) return;
         Measurement.say(
                 "warming up for at least " + secondsMin + " s, until the compilers are quiet");
+        List<Double> shares = new ArrayList<>();
         double share = 1;
         int rounds = 0;
         while (rounds * ROUND_MILLIS < secondsMin * 1_000L
-                || (share >= QUIET && rounds < ROUNDS_MAX)) {
-            share = round(servers, request, loads);
-            rounds++;
+                || (share >= QUIET && rounds * ROUND_MILLIS < task.warmUpSecondsMax() * 1_000L)) {
+            shares.add(round());
+            share =
+                    shares.stream()
+                            .skip(Math.max(0, shares.size() - QUIET_ROUNDS))
+                            .max(Double::compare)
+                            .orElseThrow();
+            if (++rounds == FIRST_MINUTE_ROUNDS) totals.forEach(this::reportFirstMinute);
         }
         Measurement.say(
-                "after %d s the compilers take %.0f %% of the CPU time"
+                "after %d s the compilers take at most %.0f %% of the CPU time"
                         .formatted(rounds * ROUND_MILLIS / 1_000, 100 * share));
     }
 
-    /** Returns the compilers' share of the CPU time. */
-    private static double round(
-            Servers servers, Supplier<CompletableFuture<?>> request, List<Integer> loads)
-            throws InterruptedException {
+    private void reportFirstMinute(int outstanding, ClosedLoop.Measured total) {
+        String what = task.about(outstanding) + ", first minute: ";
+        Measurement.result(what + "a second", total.perSecond());
+        if (total.failed() > 0) Measurement.result(what + "failed", (double) total.failed());
+    }
+
+    /**
+     * Uses each number of outstanding requests, because each runs through other code. Returns the
+     * compilers' share of the CPU time.
+     */
+    private double round() throws InterruptedException {
+        List<Integer> loads = task.outstanding().stream().distinct().toList();
         Duration compiled = compilers(servers);
         Duration used = all(servers);
         for (int outstanding : loads) {
             ClosedLoop loop = ClosedLoop.start(request, outstanding);
             TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS / loads.size());
+            totals.merge(outstanding, loop.measured(), ClosedLoop.Measured::plus);
             loop.stop();
+            if (loop.failure() != null) Measurement.say("a request failed: " + loop.failure());
         }
         return (double) compilers(servers).minus(compiled).toNanos()
                 / all(servers).minus(used).toNanos();

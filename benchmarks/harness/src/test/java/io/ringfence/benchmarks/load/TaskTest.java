@@ -11,7 +11,17 @@ class TaskTest {
     @Test
     void aTaskArrivesAsItWasSent() {
         Task task =
-                new Task("P", Figure.READS, List.of(1, 64), true, 60, 8, 10, 100, Path.of("a b"));
+                new Task(
+                        "P",
+                        Figure.READS,
+                        List.of(1, 64),
+                        true,
+                        60,
+                        90,
+                        8,
+                        10,
+                        100,
+                        Path.of("a b"));
         assertThat(Task.of(task.words().toArray(String[]::new))).isEqualTo(task);
     }
 

@@ -5,6 +5,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
+import io.ringfence.api.HashTrieMap;
 import java.nio.file.Path;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -39,7 +40,11 @@ public final class EventMap
 
     @Override
     public State empty() {
-        return new State(HashTreePMap.empty());
+        try {
+            return new State(HashTrieMap.empty());
+        } catch (NoClassDefFoundError ofAnEarlierBuild) {
+            return new State(HashTreePMap.empty());
+        }
     }
 
     @Override

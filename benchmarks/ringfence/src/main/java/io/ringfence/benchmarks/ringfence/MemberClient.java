@@ -17,15 +17,21 @@ import java.util.function.Function;
 /**
  * A client that is a member of the cluster, and has no replica.
  *
+ * @param writer submits a command, with or without a session
  * @param puts creates the command that writes a key
  * @param gets creates the query that reads a key
  */
 record MemberClient<C, R>(
         ActorSystem<Void> system,
         GroupClient<C, R> group,
+        Writer<C, R> writer,
         BiFunction<String, byte[], C> puts,
         Function<String, C> gets)
         implements Client {
+    interface Writer<C, R> {
+        CompletionStage<Outcome<R>> submit(C command, Duration within);
+    }
+
     /** The settings from {@code docs/use/java-api.md} for a service without a replica. */
     private static final String SETTINGS =
             """
@@ -73,7 +79,7 @@ record MemberClient<C, R>(
 
     @Override
     public CompletableFuture<?> put(String key, byte[] value) {
-        return done(group.submit(puts.apply(key, value), TIMEOUT));
+        return done(writer.submit(puts.apply(key, value), TIMEOUT));
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Three applications that embed a replica of {@link EventMap}, and a client in their cluster. */
-public final class RingfenceEventsPeer implements Peer {
+public class RingfenceEventsPeer implements Peer {
     /** The heap and the compiler options of {@code ./ringfence node}. */
     private static final List<String> OPTIONS =
             List.of(
@@ -46,7 +46,10 @@ public final class RingfenceEventsPeer implements Peer {
 
     @Override
     public Client connect(Site site) throws Exception {
-        if (system == null) system = MemberClient.join(site, ConfigFactory.empty());
+        // A client whose first write fails is closed, together with its actor system.
+        if (system == null || system.getWhenTerminated().toCompletableFuture().isDone()) {
+            system = MemberClient.join(site, ConfigFactory.empty());
+        }
         GroupClient<EventMap.Command, EventMap.Reply> map =
                 RingfenceClient.get(system).group(EventMap.GROUP, new EventMap().codec());
         map.query(new EventMap.Get("first"), Duration.ofMinutes(1))
@@ -54,7 +57,15 @@ public final class RingfenceEventsPeer implements Peer {
                 .get()
                 .orElseThrow();
         return new MemberClient<>(
-                system, map, (key, value) -> new EventMap.Put(key, text(value)), EventMap.Get::new);
+                system,
+                map,
+                writer(map),
+                (key, value) -> new EventMap.Put(key, text(value)),
+                EventMap.Get::new);
+    }
+
+    <C, R> MemberClient.Writer<C, R> writer(GroupClient<C, R> group) {
+        return group::submit;
     }
 
     /** As many letters as the value has bytes. */

@@ -15,9 +15,11 @@ public class RingfencePeer extends RingfenceNodes {
     public final Client connect(Site site) throws Exception {
         leaderPort(site);
         ActorSystem<Void> system = MemberClient.join(site, clientSettings());
+        var registry = RingfenceClient.get(system).group("registry", Registry.codec());
         return new MemberClient<>(
                 system,
-                RingfenceClient.get(system).group("registry", Registry.codec()),
+                registry,
+                registry::submit,
                 RegistryCommand.Put::new,
                 RegistryCommand.Get::new);
     }

@@ -7,7 +7,6 @@ import io.ringfence.http.StrictJson;
 import io.ringfence.http.Utf8;
 import io.ringfence.protocol.EntryId;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Reads and writes JSON. */
@@ -45,10 +44,7 @@ public final class Json {
 
     /** An entry id as a JSON object. */
     public static Map<String, Object> entryId(EntryId id) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("epoch", id.epoch().value());
-        json.put("index", id.index().value());
-        return json;
+        return JsonObject.with("epoch", id.epoch().value()).and("index", id.index().value());
     }
 
     private static byte[] bytes(Object body) {

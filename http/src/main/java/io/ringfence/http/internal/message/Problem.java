@@ -82,12 +82,12 @@ public record Problem(int status, String outcome, String detail, Map<String, Obj
 
     /** The fields of the JSON body. */
     public Map<String, Object> fields() {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("type", "about:blank");
-        body.put("title", title());
-        body.put("status", status);
-        body.put("outcome", outcome);
-        body.put("detail", detail);
+        JsonObject body =
+                JsonObject.with("type", "about:blank")
+                        .and("title", title())
+                        .and("status", status)
+                        .and("outcome", outcome)
+                        .and("detail", detail);
         body.putAll(more);
         return body;
     }

@@ -16,30 +16,32 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/backup}: the group's complete state after one entry, as a file. */
-final class BackupRoutes {
-    private final HttpSettings settings;
-    private final OperatedGroup<?, ?> group;
-
-    BackupRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
-        // Writing a large state takes a while.
-        this.settings = settings.forOperators();
-        this.group = group;
+/**
+ * {@code /v1/snapshot} takes a snapshot, and {@code /v1/backup} returns the state after one entry
+ * as a file.
+ */
+record BackupRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
+    void addTo(Routes routes) {
+        routes.on("GET", "/v1/backup", Access.OPERATE, this::backup)
+                .on("POST", "/v1/snapshot", Access.OPERATE, this::snapshot);
     }
 
-    void addTo(Routes routes) {
-        routes.on("GET", "/v1/backup", Access.OPERATE, this::backup);
+    private CompletionStage<Response> snapshot(Request request) {
+        Duration within = Requests.timeout(request, settings);
+        // The body is ignored.
+        return Outcomes.toResponse(group.toLeader().snapshot(within), Outcomes::entry);
     }
 
     private CompletionStage<Response> backup(Request request) {
-        Duration within = Requests.timeout(request, settings);
+        // Writing a large state takes a while.
+        Duration within = Requests.timeout(request, settings.forOperators());
         // Index 0, like a missing index, requests a new backup.
         Optional<Index> index = Requests.index(request).filter(i -> i.isAfter(Index.ZERO));
         CompletionStage<Outcome<GroupBackup>> outcome =
                 index.isPresent()
                         ? group.handle().backup(index.get(), within)
                         : group.toLeader().backup(within);
-        return Outcomes.toResponse(outcome, within, BackupRoutes::response);
+        return Outcomes.toResponse(Outcomes.withTimeout(outcome, within), BackupRoutes::response);
     }
 
     private static Response response(Outcome.Done<GroupBackup> done) {

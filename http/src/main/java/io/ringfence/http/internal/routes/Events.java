@@ -2,6 +2,7 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.api.Change;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.machines.RegistryReply;
 import io.ringfence.machines.RegistryReply.Changed;
@@ -12,7 +13,6 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -44,9 +44,9 @@ final class Events {
     }
 
     private static Map<String, Object> fields(Changed changed, EntryId at) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("change", changed.value().isPresent() ? "put" : "delete");
-        fields.put("key", changed.key());
+        JsonObject fields =
+                JsonObject.with("change", changed.value().isPresent() ? "put" : "delete")
+                        .and("key", changed.key());
         changed.value().ifPresent(value -> put(fields, value));
         fields.putAll(Json.entryId(at));
         return fields;

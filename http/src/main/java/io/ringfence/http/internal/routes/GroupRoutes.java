@@ -35,11 +35,11 @@ public final class GroupRoutes {
             List<String> names,
             NodeMetrics metrics) {
         Routes routes = new Routes(name);
-        new SnapshotRoutes(settings, group).addTo(routes);
         new BackupRoutes(settings, group).addTo(routes);
         new LeaderRoutes(settings, group).addTo(routes);
         new MembersRoutes(settings, group).addTo(routes);
         new OutboxRoutes(settings, group).addTo(routes);
+        new InspectorRoutes(group).addTo(routes);
         new StatusRoutes(group, names).addTo(routes);
         PageRoutes.addTo(routes);
         return routes.on(

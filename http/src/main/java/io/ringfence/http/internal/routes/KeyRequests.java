@@ -1,13 +1,14 @@
 package io.ringfence.http.internal.routes;
 
-import io.ringfence.GroupHandle;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
-import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.PercentEncoding;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Body;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.token.Right;
@@ -31,93 +32,46 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Parses requests for a single key. Throws a {@link Refusal} 400 for an invalid one. */
-final class KeyRequests {
-
-    private final HttpSettings settings;
-    private final OperatedGroup<SuiteCommand, SuiteReply> group;
-
-    KeyRequests(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
-        this.settings = settings;
-        this.group = group;
-    }
-
-    /**
-     * A validated request.
-     *
-     * @param within the client's timeout
-     * @param submitter submits the request once, given its body. Throws a {@link Refusal} if the
-     *     group is unavailable. Its stage may never complete if the node shuts down
-     * @param responder turns the result into a response
-     */
-    record Parsed(
-            Duration within,
-            Function<Payload, CompletionStage<Outcome<SuiteReply>>> submitter,
-            Function<Outcome.Done<SuiteReply>, Response> responder) {
-        CompletionStage<Outcome<SuiteReply>> submit(Payload body) {
-            return submitter.apply(body);
-        }
-
-        Response respond(Outcome<SuiteReply> outcome) {
-            return outcome instanceof Outcome.Done<SuiteReply> done
-                    ? responder.apply(done)
-                    : Problem.of(outcome).response();
-        }
-    }
-
-    /** Throws a {@link Refusal} if the group is unavailable, so that no body is read in vain. */
-    void checkGroup() {
-        group.toLeader();
-    }
-
-    Parsed get(String key, Request request) {
+/** Handles the requests for a single key. Throws a {@link Refusal} 400 for an invalid one. */
+record KeyRequests(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
+    CompletionStage<Response> get(Request request, String encoded) {
+        String key = PercentEncoding.decode("key", encoded);
         Get get = Refusal.validated(() -> new Get(key));
+        return Outcomes.toResponse(
+                read(request, get), done -> RegistryResponses.toGet(request, done));
+    }
+
+    /** Runs the query with the timeout and the consistency of the request. */
+    CompletionStage<Outcome<SuiteReply>> read(Request request, SuiteCommand query) {
         Duration within = Requests.timeout(request, settings);
         Consistency consistency = Requests.consistency(request);
-        return new Parsed(
-                within,
-                none ->
-                        (consistency.isByReplica() ? group.handle() : group.toLeader())
-                                .query(get, consistency, within),
-                done -> RegistryResponses.toGet(request, done));
+        return (consistency.isByReplica() ? group.handle() : group.toLeader())
+                .query(query, consistency, within);
     }
 
-    Parsed delete(String key, Request request) {
+    CompletionStage<Response> delete(Request request, String encoded) {
+        String key = PercentEncoding.decode("key", encoded);
         Match match = Match.of(request);
-        Delete delete = Refusal.validated(() -> new Delete(key, match.condition()));
+        Refusal.validated(() -> new Delete(key, match.condition()));
         Duration within = Requests.timeout(request, settings);
-        return new Parsed(
-                within,
-                none ->
-                        writeIfMatches(
-                                key,
-                                match,
-                                within,
-                                condition ->
-                                        submitted(
-                                                new Delete(delete.key(), condition),
-                                                match.session(),
-                                                within)),
+        return Outcomes.toResponse(
+                write(key, match, within, condition -> new Delete(key, condition)),
                 done -> RegistryResponses.toDelete(key, done));
     }
 
-    Parsed put(String key, Request request) {
+    /** Validates the headers before it reads the body, and the body before it submits. */
+    CompletionStage<Response> put(Request request, String encoded, Body.Limit limit) {
+        String key = PercentEncoding.decode("key", encoded);
         Match match = Match.of(request);
         Put empty = Refusal.validated(() -> new Put(key, Payload.EMPTY, match.condition()));
         SuiteCommand checked = withLease(request, empty);
         Duration within = Requests.timeout(request, settings);
-        return new Parsed(
-                within,
-                value ->
-                        writeIfMatches(
-                                key,
-                                match,
-                                within,
-                                condition -> {
-                                    Put put = new Put(key, value, condition);
-                                    return submitted(
-                                            withLease(request, put), match.session(), within);
-                                }),
+        // This throws if the group is unavailable, so that no body is read in vain.
+        group.toLeader();
+        Function<Payload, CompletionStage<Outcome<SuiteReply>>> write =
+                value -> write(key, match, within, c -> withLease(request, new Put(key, value, c)));
+        return Outcomes.toResponse(
+                request.body(limit, within).thenCompose(write),
                 done -> RegistryResponses.toPut(key, checked, done));
     }
 
@@ -140,19 +94,26 @@ final class KeyRequests {
         }
     }
 
+    private CompletionStage<Outcome<SuiteReply>> write(
+            String key, Match match, Duration within, Function<Condition, SuiteCommand> command) {
+        if (match.anyOf().isPresent()) {
+            return writeIfAny(key, match.anyOf().get(), Deadline.after(within), command);
+        }
+        SuiteCommand write = command.apply(match.condition());
+        return Outcomes.submitted(group.toLeader(), write, match.session(), within);
+    }
+
     /**
      * A command can compare only one version. For several, this reads the key first, and retries if
      * the key changed before the write.
      */
-    private CompletionStage<Outcome<SuiteReply>> writeIfMatches(
+    private CompletionStage<Outcome<SuiteReply>> writeIfAny(
             String key,
-            Match match,
-            Duration within,
-            Function<Condition, CompletionStage<Outcome<SuiteReply>>> write) {
-        if (match.anyOf().isEmpty()) return write.apply(match.condition());
-        long endNanos = System.nanoTime() + within.toNanos();
+            Predicate<Index> anyOf,
+            Deadline deadline,
+            Function<Condition, SuiteCommand> command) {
         return group.toLeader()
-                .query(new Get(key), Consistency.LINEARIZABLE, within)
+                .query(new Get(key), deadline.left())
                 .thenCompose(
                         read -> {
                             if (!(read instanceof Outcome.Done<SuiteReply> done)) {
@@ -162,21 +123,18 @@ final class KeyRequests {
                                     done.result() instanceof Value value
                                             ? Optional.of(value.version())
                                             : Optional.empty();
-                            if (current.filter(match.anyOf().get()).isEmpty()) {
+                            if (current.filter(anyOf).isEmpty()) {
                                 return CompletableFuture.completedFuture(
-                                        new Outcome.Done<>(
-                                                new ConditionFailed(current), done.at()));
+                                        done.map(value -> new ConditionFailed(current)));
                             }
-                            return write.apply(new Condition.IfVersion(current.get()));
+                            Condition same = new Condition.IfVersion(current.get());
+                            return group.toLeader().submit(command.apply(same), deadline.left());
                         })
                 .thenCompose(
-                        outcome -> {
-                            Duration left = Duration.ofNanos(endNanos - System.nanoTime());
-                            boolean inTime = left.compareTo(Duration.ofMillis(1)) >= 0;
-                            return inTime && matchesNow(outcome, match.anyOf().get())
-                                    ? writeIfMatches(key, match, left, write)
-                                    : CompletableFuture.completedFuture(outcome);
-                        });
+                        outcome ->
+                                !deadline.isOver() && matchesNow(outcome, anyOf)
+                                        ? writeIfAny(key, anyOf, deadline, command)
+                                        : CompletableFuture.completedFuture(outcome));
     }
 
     /** Whether the condition failed although the key's current version is acceptable. */
@@ -198,13 +156,5 @@ final class KeyRequests {
         request.caller().require(Right.READ_LEASES, lease.get());
         EntryId held = LeaseBody.token(token.get());
         return Refusal.validated(() -> new PutEphemeral(put, lease.get(), held));
-    }
-
-    private CompletionStage<Outcome<SuiteReply>> submitted(
-            SuiteCommand command, Optional<InSession> session, Duration within) {
-        GroupHandle<SuiteCommand, SuiteReply> leader = group.toLeader();
-        return session.isPresent()
-                ? leader.submit(command, session.get(), within)
-                : leader.submit(command, within);
     }
 }

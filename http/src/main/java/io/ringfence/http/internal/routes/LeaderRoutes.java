@@ -2,9 +2,11 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
@@ -16,8 +18,6 @@ import io.ringfence.http.internal.server.Routes;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ServingState;
-import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +36,6 @@ final class LeaderRoutes {
     private final OperatedGroup<?, ?> group;
     private final LeaderWatch watch;
 
-    private record Limit(Duration within, long deadlineNanos) {}
-
     LeaderRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
         this.settings = settings.forOperators();
         this.group = group;
@@ -51,22 +49,22 @@ final class LeaderRoutes {
                 .on("POST", "/v1/leader/transfer", Access.OPERATE, request -> transfer(request));
     }
 
-    private Limit limit(Request request) {
-        Duration within = Requests.timeout(request, settings);
-        return new Limit(within, System.nanoTime() + within.toNanos());
+    private Deadline deadline(Request request) {
+        return Deadline.after(Requests.timeout(request, settings));
     }
 
     private CompletionStage<Response> newEpoch(Request request) {
-        Limit limit = limit(request);
-        return Outcomes.withTimeout(group.handle().newEpoch(limit.within()), limit.within())
-                .thenCompose(outcome -> promoted(outcome, limit));
+        Deadline deadline = deadline(request);
+        return group.handle()
+                .newEpoch(deadline.timeout())
+                .thenCompose(outcome -> promoted(outcome, deadline));
     }
 
     /** The epoch is already durable. This node's replica learns the leader a moment later. */
-    private CompletionStage<Response> promoted(Outcome<EntryId> outcome, Limit limit) {
+    private CompletionStage<Response> promoted(Outcome<EntryId> outcome, Deadline deadline) {
         if (!(outcome instanceof Outcome.Done<EntryId> done)) return problem(outcome);
         long epoch = done.at().epoch().value();
-        return watch.await(serving(s -> epochOf(s) >= epoch), limit.deadlineNanos())
+        return watch.await(serving(s -> epochOf(s) >= epoch), deadline)
                 .thenApply(
                         status -> {
                             Map<String, Object> body = body(epoch, status);
@@ -76,30 +74,32 @@ final class LeaderRoutes {
     }
 
     private CompletionStage<Response> stepDown(Request request) {
-        Limit limit = limit(request);
-        return Outcomes.withTimeout(group.handle().stepDown(limit.within()), limit.within())
-                .thenCompose(outcome -> steppedDown(outcome, limit));
+        Deadline deadline = deadline(request);
+        return group.handle()
+                .stepDown(deadline.timeout())
+                .thenCompose(outcome -> steppedDown(outcome, deadline));
     }
 
-    private CompletionStage<Response> steppedDown(Outcome<EntryId> outcome, Limit limit) {
+    private CompletionStage<Response> steppedDown(Outcome<EntryId> outcome, Deadline deadline) {
         if (!(outcome instanceof Outcome.Done<EntryId> done)) return problem(outcome);
         long ended = done.at().epoch().value();
         return awaited(
                 s -> epochOf(s) > ended,
-                limit,
+                deadline,
                 "epoch " + ended + " is ending, and no new epoch started in time");
     }
 
     private CompletionStage<Response> transfer(Request request) {
-        Limit limit = limit(request);
+        Deadline deadline = deadline(request);
         // Parse the entire request before the transfer starts.
-        return request.body(BODY, limit.within())
-                .thenCompose(body -> transfer(target(body), limit));
+        return request.body(BODY, deadline.timeout())
+                .thenCompose(body -> transfer(target(body), deadline));
     }
 
-    private CompletionStage<Response> transfer(String to, Limit limit) {
-        return Outcomes.withTimeout(group.handle().transfer(to, limit.within()), limit.within())
-                .thenCompose(outcome -> transferred(outcome, to, limit));
+    private CompletionStage<Response> transfer(String to, Deadline deadline) {
+        return Outcomes.withTimeout(
+                        group.handle().transfer(to, deadline.timeout()), deadline.timeout())
+                .thenCompose(outcome -> transferred(outcome, to, deadline));
     }
 
     /**
@@ -107,7 +107,7 @@ final class LeaderRoutes {
      * outcome, this waits to see the target lead.
      */
     private CompletionStage<Response> transferred(
-            Outcome<EntryId> outcome, String to, Limit limit) {
+            Outcome<EntryId> outcome, String to, Deadline deadline) {
         if (outcome instanceof Outcome.Rejected) return problem(outcome);
         if (outcome instanceof Outcome.Done<EntryId> done) {
             Map<String, Object> body = body(done.at().epoch().value(), Optional.empty());
@@ -115,12 +115,12 @@ final class LeaderRoutes {
             return CompletableFuture.completedFuture(Json.response(200, body));
         }
         String late = to + " does not lead yet: " + ((Outcome.Unknown<EntryId>) outcome).reason();
-        return awaited(s -> s.leader().filter(to::equals).isPresent(), limit, late);
+        return awaited(s -> s.leader().filter(to::equals).isPresent(), deadline, late);
     }
 
     private CompletionStage<Response> awaited(
-            Predicate<ReplicaStatus> wanted, Limit limit, String late) {
-        return watch.await(serving(wanted), limit.deadlineNanos())
+            Predicate<ReplicaStatus> wanted, Deadline deadline, String late) {
+        return watch.await(serving(wanted), deadline)
                 .thenApply(
                         status ->
                                 status.isPresent()
@@ -145,8 +145,7 @@ final class LeaderRoutes {
     }
 
     private static Map<String, Object> body(long epoch, Optional<ReplicaStatus> seen) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("epoch", epoch);
+        JsonObject body = JsonObject.with("epoch", epoch);
         seen.flatMap(ReplicaStatus::leader).ifPresent(leader -> body.put("leader", leader));
         return body;
     }

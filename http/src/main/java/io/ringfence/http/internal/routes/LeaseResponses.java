@@ -2,6 +2,7 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.api.Outcome.Done;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.machines.LeaseCommand;
@@ -16,7 +17,6 @@ import io.ringfence.machines.LeaseReply.Held;
 import io.ringfence.machines.LeaseReply.Released;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.protocol.EntryId;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Turns replies about leases into HTTP responses. */
@@ -43,10 +43,12 @@ final class LeaseResponses {
 
     static Response toList(Done<SuiteReply> done) {
         LeaseListing listing = listing(done);
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("items", listing.items().stream().map(LeaseResponses::item).toList());
-        body.put("more", listing.more());
-        return Json.response(200, body);
+        return Json.response(
+                200,
+                JsonObject.with(
+                                "items",
+                                listing.items().stream().map(LeaseResponses::item).toList())
+                        .and("more", listing.more()));
     }
 
     /**
@@ -66,19 +68,17 @@ final class LeaseResponses {
     }
 
     private static Map<String, Object> item(LeaseListing.Item item) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", item.name());
-        fields.put("holder", item.holder());
-        fields.put("token", Json.entryId(item.token()));
-        fields.put("expiresInMillis", item.expiresInMillis());
-        return fields;
+        return JsonObject.with("name", item.name())
+                .and("holder", item.holder())
+                .and("token", Json.entryId(item.token()))
+                .and("expiresInMillis", item.expiresInMillis());
     }
 
     private static Response granted(EntryId token, long expiresInMillis) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("token", Json.entryId(token));
-        body.put("expiresInMillis", expiresInMillis);
-        return Json.response(200, body);
+        return Json.response(
+                200,
+                JsonObject.with("token", Json.entryId(token))
+                        .and("expiresInMillis", expiresInMillis));
     }
 
     private static Response held(String name, Held r) {

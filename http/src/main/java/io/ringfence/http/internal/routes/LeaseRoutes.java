@@ -20,6 +20,7 @@ import io.ringfence.machines.LeaseCommand.Renew;
 import io.ringfence.machines.ListLeases;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
+import io.ringfence.protocol.InSession;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -30,18 +31,10 @@ import java.util.function.Function;
  * {@code /v1/leases}, {@code /v1/leases/NAME} and {@code /v1/leases/NAME/check}; a slash in a name
  * is percent-encoded.
  */
-final class LeaseRoutes {
+record LeaseRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
     private static final int LISTING = 100;
     private static final String NAME = "lease's name";
     private static final Body.Limit BODY = Body.Limit.of("a request for a lease", 4096);
-
-    private final HttpSettings settings;
-    private final OperatedGroup<SuiteCommand, SuiteReply> group;
-
-    LeaseRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
-        this.settings = settings;
-        this.group = group;
-    }
 
     void addTo(Routes routes) {
         String one = "/v1/leases/" + Routes.NAME;
@@ -71,10 +64,6 @@ final class LeaseRoutes {
         return new Renew(name, body.token(), body.ttlIfAny());
     }
 
-    private static String decoded(String name) {
-        return PercentEncoding.decode(NAME, name);
-    }
-
     private CompletionStage<Response> list(Request request) {
         String prefix = request.query("prefix").orElse("");
         String after = request.query("after").orElse("");
@@ -84,7 +73,7 @@ final class LeaseRoutes {
     }
 
     private CompletionStage<Response> one(Request request, String encoded) {
-        String name = decoded(encoded);
+        String name = PercentEncoding.decode(NAME, encoded);
         ListLeases first = new ListLeases(name, "", 1);
         return query(request, first, done -> LeaseResponses.toGet(name, done));
     }
@@ -95,27 +84,26 @@ final class LeaseRoutes {
             ListLeases query,
             Function<Outcome.Done<SuiteReply>, Response> answer) {
         Duration within = Requests.timeout(request, settings);
-        return Outcomes.toResponse(group.toLeader().query(query, within), within, answer);
+        return Outcomes.toResponse(group.toLeader().query(query, within), answer);
     }
 
     /** Validates the entire request before it submits the command. */
     private CompletionStage<Response> on(
             Request request, String encoded, BiFunction<String, LeaseBody, LeaseCommand> factory) {
-        String name = decoded(encoded);
+        String name = PercentEncoding.decode(NAME, encoded);
         Duration within = Requests.timeout(request, settings);
         Optional<String> token = request.query("token");
-        SessionHeaders.of(request);
+        Optional<InSession> session = SessionHeaders.of(request);
         return request.body(BODY, within)
                 .thenApply(bytes -> LeaseBody.of(bytes.toByteArray(), token))
                 .thenApply(body -> Refusal.validated(() -> factory.apply(name, body)))
-                .thenCompose(command -> submit(request, command, within));
+                .thenCompose(command -> submit(command, session, within));
     }
 
     private CompletionStage<Response> submit(
-            Request request, LeaseCommand command, Duration within) {
+            LeaseCommand command, Optional<InSession> session, Duration within) {
         return Outcomes.toResponse(
-                Outcomes.submitted(request, command, within, group.toLeader()),
-                within,
+                Outcomes.submitted(group.toLeader(), command, session, within),
                 done -> LeaseResponses.of(command, done.result()));
     }
 }

@@ -8,7 +8,7 @@ import io.ringfence.http.HttpSettings;
 import io.ringfence.http.WatchRoute;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
-import io.ringfence.http.internal.server.EmbeddedGroup;
+import io.ringfence.http.internal.server.CurrentGroup;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.token.Right;
@@ -43,7 +43,7 @@ public final class MachineWatches {
         WatchFeed<C, R> feed =
                 new WatchFeed.OfMachine<>(route, route.data().orElseGet(() -> json(route.group())));
         WatchRoutes<C, R> watches =
-                new WatchRoutes<>(settings, new EmbeddedGroup<>(route.group()), feed, slots);
+                new WatchRoutes<>(settings, CurrentGroup.of(route.group(), false), feed, slots);
         own.on(
                 "GET",
                 path,

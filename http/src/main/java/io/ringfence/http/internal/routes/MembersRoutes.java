@@ -25,19 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** {@code /v1/members}: lists and changes the members of the group. */
-final class MembersRoutes {
+record MembersRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
     private static final Body.Limit BODY = Body.Limit.of("a membership change", 64 * 1024);
-
-    private final HttpSettings settings;
-    private final HttpSettings changeSettings;
-    private final OperatedGroup<?, ?> group;
-
-    MembersRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
-        this.settings = settings;
-        // A new voter must catch up with the log first.
-        this.changeSettings = settings.forOperators();
-        this.group = group;
-    }
 
     void addTo(Routes routes) {
         routes.on("GET", "/v1/members", Access.STATUS, this::members);
@@ -54,23 +43,22 @@ final class MembersRoutes {
 
     private CompletionStage<Response> members(Request request) {
         Duration within = Requests.timeout(request, settings);
-        return answered(group.toLeader().members(within), within);
+        return answered(group.toLeader().members(within));
     }
 
     private CompletionStage<Response> change(
             Request request, Function<JsonNode, MemberChange> reading) {
-        Duration within = Requests.timeout(request, changeSettings);
+        // A new voter must catch up with the log first.
+        Duration within = Requests.timeout(request, settings.forOperators());
         Optional<EntryId> ifAt = request.query("if").map(MembersRoutes::entry);
         return request.body(BODY, within)
                 .thenApply(body -> Json.read(body.toByteArray()))
                 .thenApply(body -> Refusal.validated(() -> reading.apply(body)))
-                .thenCompose(
-                        change -> answered(group.toLeader().change(change, ifAt, within), within));
+                .thenCompose(change -> answered(group.toLeader().change(change, ifAt, within)));
     }
 
-    private static CompletionStage<Response> answered(
-            CompletionStage<Outcome<Members>> outcome, Duration within) {
-        return Outcomes.toResponse(outcome, within, MembersRoutes::response);
+    private static CompletionStage<Response> answered(CompletionStage<Outcome<Members>> outcome) {
+        return Outcomes.toResponse(outcome, MembersRoutes::response);
     }
 
     private static EntryId entry(String text) {

@@ -2,12 +2,15 @@ package io.ringfence.http.internal.routes;
 
 import io.ringfence.GroupHandle;
 import io.ringfence.api.Outcome;
+import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
-import io.ringfence.http.internal.server.Request;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.InSession;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -16,50 +19,47 @@ import java.util.function.Function;
 /** Submits the request of a route, and turns its outcome into a response. */
 final class Outcomes {
     /** How long past its timeout a request may run before its outcome is unknown. */
-    static final Duration GRACE = Duration.ofSeconds(2);
+    private static final Duration GRACE = Duration.ofSeconds(2);
 
     private Outcomes() {}
 
-    /** Submits the command, in a session if the request's headers name one. */
+    /** Submits the command, in the session if there is one. */
     static CompletionStage<Outcome<SuiteReply>> submitted(
-            Request request,
+            GroupHandle<SuiteCommand, SuiteReply> handle,
             SuiteCommand command,
-            Duration within,
-            GroupHandle<SuiteCommand, SuiteReply> handle) {
-        return SessionHeaders.of(request)
-                .map(session -> handle.submit(command, session, within))
-                .orElseGet(() -> handle.submit(command, within));
+            Optional<InSession> session,
+            Duration within) {
+        return session.isPresent()
+                ? handle.submit(command, session.get(), within)
+                : handle.submit(command, within);
     }
 
-    /** Always yields a response, even if the actor system terminates meanwhile. */
     static <R> CompletionStage<Response> toResponse(
-            CompletionStage<Outcome<R>> outcome,
-            Duration within,
-            Function<Outcome.Done<R>, Response> answer) {
-        return withTimeout(outcome, within)
-                .thenApply(
-                        o ->
-                                o instanceof Outcome.Done<R> done
-                                        ? answer.apply(done)
-                                        : Problem.of(o).response());
+            CompletionStage<Outcome<R>> outcome, Function<Outcome.Done<R>, Response> answer) {
+        return outcome.thenApply(
+                o ->
+                        o instanceof Outcome.Done<R> done
+                                ? answer.apply(done)
+                                : Problem.of(o).response());
+    }
+
+    /** The response of an operation whose result is an entry. */
+    static Response entry(Outcome.Done<EntryId> done) {
+        return Json.response(200, Json.entryId(done.result()));
     }
 
     /**
      * The outcome, or {@code Unknown} if the stage fails or outlasts the timeout and the grace
-     * period.
+     * period. Only operations that wait for more than the router need this: a request to the router
+     * has an outcome in time, even if the actor system terminates meanwhile.
      */
     static <R> CompletableFuture<Outcome<R>> withTimeout(
             CompletionStage<Outcome<R>> outcome, Duration within) {
-        CompletableFuture<Outcome<R>> first = new CompletableFuture<>();
-        outcome.whenComplete(
-                (o, failure) ->
-                        first.complete(
-                                failure == null
-                                        ? o
-                                        : new Outcome.Unknown<>("no outcome: " + failure)));
-        return first.completeOnTimeout(
-                new Outcome.Unknown<>("no outcome within " + within.toMillis() + " ms"),
-                within.plus(GRACE).toMillis(),
-                TimeUnit.MILLISECONDS);
+        return outcome.exceptionally(failure -> new Outcome.Unknown<>("no outcome: " + failure))
+                .toCompletableFuture()
+                .completeOnTimeout(
+                        new Outcome.Unknown<>("no outcome within " + within.toMillis() + " ms"),
+                        within.plus(GRACE).toMillis(),
+                        TimeUnit.MILLISECONDS);
     }
 }

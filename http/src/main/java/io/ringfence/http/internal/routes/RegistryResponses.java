@@ -3,6 +3,7 @@ package io.ringfence.http.internal.routes;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.ringfence.api.Outcome.Done;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Request;
@@ -20,7 +21,6 @@ import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -58,19 +58,17 @@ final class RegistryResponses {
 
     static Response toList(Done<SuiteReply> done) {
         if (!(done.result() instanceof Listing r)) throw unexpectedReply(done);
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("items", r.items().stream().map(RegistryResponses::item).toList());
-        body.put("more", r.more());
+        JsonObject body =
+                JsonObject.with("items", r.items().stream().map(RegistryResponses::item).toList())
+                        .and("more", r.more());
         body.putAll(Json.entryId(done.at()));
         return Json.response(200, body).with(readAt(done));
     }
 
     private static Map<String, Object> item(Item item) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("key", item.key());
-        fields.put("version", item.version().value());
-        fields.put("bytes", item.bytes());
-        return fields;
+        return JsonObject.with("key", item.key())
+                .and("version", item.version().value())
+                .and("bytes", item.bytes());
     }
 
     private static Response written(String key, Index version, EntryId at) {

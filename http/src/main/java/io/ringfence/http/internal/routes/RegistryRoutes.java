@@ -1,10 +1,7 @@
 package io.ringfence.http.internal.routes;
 
-import io.ringfence.GroupHandle;
-import io.ringfence.api.Consistency;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
-import io.ringfence.http.internal.message.PercentEncoding;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
@@ -16,22 +13,16 @@ import io.ringfence.http.internal.token.Right;
 import io.ringfence.machines.RegistryCommand.ListKeys;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
-import io.ringfence.protocol.Payload;
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/registry} and {@code /v1/registry/KEY}; a key may contain slashes. */
 final class RegistryRoutes {
     private static final int LISTING = 100;
 
-    private final HttpSettings settings;
-    private final OperatedGroup<SuiteCommand, SuiteReply> group;
     private final KeyRequests keys;
     private final Body.Limit valueLimit;
 
     RegistryRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
-        this.settings = settings;
-        this.group = group;
         this.keys = new KeyRequests(settings, group);
         this.valueLimit = Body.Limit.of("a value", settings.valueBytesMax());
     }
@@ -40,30 +31,9 @@ final class RegistryRoutes {
         String key = "/v1/registry/" + Routes.REST;
         Access write = Access.toName(Right.WRITE_KEYS, "key");
         routes.on("GET", "/v1/registry", Access.toPrefix(Right.READ_KEYS), this::list)
-                .on("GET", key, Access.toName(Right.READ_KEYS, "key"), this::getOrDelete)
-                .on("PUT", key, write, this::write)
-                .on("DELETE", key, write, this::getOrDelete);
-    }
-
-    private CompletionStage<Response> getOrDelete(Request request, String encoded) {
-        String key = PercentEncoding.decode("key", encoded);
-        KeyRequests.Parsed parsed =
-                request.method().equals("DELETE")
-                        ? keys.delete(key, request)
-                        : keys.get(key, request);
-        return submit(parsed, Payload.EMPTY);
-    }
-
-    /** Validates the headers before it reads the body, and the body before it submits. */
-    private CompletionStage<Response> write(Request request, String encoded) {
-        KeyRequests.Parsed put = keys.put(PercentEncoding.decode("key", encoded), request);
-        keys.checkGroup();
-        return request.body(valueLimit, put.within()).thenCompose(value -> submit(put, value));
-    }
-
-    private static CompletionStage<Response> submit(KeyRequests.Parsed request, Payload body) {
-        return Outcomes.withTimeout(request.submit(body), request.within())
-                .thenApply(request::respond);
+                .on("GET", key, Access.toName(Right.READ_KEYS, "key"), keys::get)
+                .on("PUT", key, write, (request, name) -> keys.put(request, name, valueLimit))
+                .on("DELETE", key, write, keys::delete);
     }
 
     private CompletionStage<Response> list(Request request) {
@@ -71,11 +41,6 @@ final class RegistryRoutes {
         String after = request.query("after").orElse("");
         int limit = Requests.number(request, "limit", LISTING);
         ListKeys list = Refusal.validated(() -> new ListKeys(prefix, after, limit));
-        Duration within = Requests.timeout(request, settings);
-        Consistency consistency = Requests.consistency(request);
-        GroupHandle<SuiteCommand, SuiteReply> handle =
-                consistency.isByReplica() ? group.handle() : group.toLeader();
-        return Outcomes.toResponse(
-                handle.query(list, consistency, within), within, RegistryResponses::toList);
+        return Outcomes.toResponse(keys.read(request, list), RegistryResponses::toList);
     }
 }

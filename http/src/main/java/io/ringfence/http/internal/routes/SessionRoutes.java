@@ -4,6 +4,7 @@ import io.ringfence.api.OpenedSession;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.PercentEncoding;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
@@ -16,20 +17,11 @@ import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/sessions}: opens and closes sessions, for writes that are applied once. */
-final class SessionRoutes {
-    private final HttpSettings settings;
-    private final OperatedGroup<SuiteCommand, SuiteReply> group;
-
-    SessionRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
-        this.settings = settings;
-        this.group = group;
-    }
-
+record SessionRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
     void addTo(Routes routes) {
         Access writer = Access.toSome(Right.WRITE_KEYS, Right.WRITE_LEASES, Right.TIMESTAMPS);
         routes.on("POST", "/v1/sessions", writer, this::open)
@@ -42,7 +34,6 @@ final class SessionRoutes {
         Duration within = Requests.timeout(request, settings);
         return Outcomes.toResponse(
                 group.toLeader().closeSession(session, within),
-                within,
                 done -> Json.response(200, Map.of("id", ids.text(session))));
     }
 
@@ -51,14 +42,14 @@ final class SessionRoutes {
         SessionIds ids = request.caller().sessionIds();
         // The body is ignored.
         return Outcomes.toResponse(
-                group.toLeader().openSession(within), within, done -> opened(done.result(), ids));
+                group.toLeader().openSession(within), done -> opened(done.result(), ids));
     }
 
     private static Response opened(OpenedSession session, SessionIds ids) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("id", ids.text(session.id()));
-        body.put("ttlMillis", session.timeToLive().toMillis());
-        body.put("outstandingMax", session.outstandingMax());
-        return Json.response(200, body);
+        return Json.response(
+                200,
+                JsonObject.with("id", ids.text(session.id()))
+                        .and("ttlMillis", session.timeToLive().toMillis())
+                        .and("outstandingMax", session.outstandingMax()));
     }
 }

@@ -4,9 +4,11 @@ import io.ringfence.GroupHandle;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Outcome.Done;
 import io.ringfence.api.Outcome.Rejected;
+import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
@@ -20,21 +22,11 @@ import io.ringfence.machines.TimestampCommand.Take;
 import io.ringfence.machines.TimestampReply.Taken;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/timestamps}: allocates timestamps. */
-final class TimestampRoutes {
-    private final HttpSettings settings;
-    private final OperatedGroup<SuiteCommand, SuiteReply> group;
-
-    TimestampRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
-        this.settings = settings;
-        this.group = group;
-    }
-
+record TimestampRoutes(HttpSettings settings, OperatedGroup<SuiteCommand, SuiteReply> group) {
     void addTo(Routes routes) {
         routes.on("POST", "/v1/timestamps", Access.to(Right.TIMESTAMPS), this::take);
     }
@@ -49,19 +41,19 @@ final class TimestampRoutes {
         CompletionStage<Outcome<SuiteReply>> outcome =
                 SessionHeaders.of(request)
                         .map(session -> leader.submit(take, session, within))
-                        .orElseGet(() -> queryOrSubmit(take, within, leader));
-        return Outcomes.toResponse(outcome, within, TimestampRoutes::taken);
+                        .orElseGet(() -> queryOrSubmit(take, Deadline.after(within), leader));
+        return Outcomes.toResponse(outcome, TimestampRoutes::taken);
     }
 
     /** Falls back to a command, because a leader that runs an older release rejects the query. */
     private static CompletionStage<Outcome<SuiteReply>> queryOrSubmit(
-            Take take, Duration within, GroupHandle<SuiteCommand, SuiteReply> leader) {
-        return leader.query(take, within)
+            Take take, Deadline deadline, GroupHandle<SuiteCommand, SuiteReply> leader) {
+        return leader.query(take, deadline.left())
                 .thenCompose(
                         outcome ->
                                 outcome instanceof Rejected<SuiteReply> refused
                                                 && refused.rejection() instanceof Rejection.Failed
-                                        ? leader.submit(take, within)
+                                        ? leader.submit(take, deadline.left())
                                         : CompletableFuture.completedFuture(outcome));
     }
 
@@ -69,10 +61,10 @@ final class TimestampRoutes {
         if (!(done.result() instanceof Taken taken)) {
             throw new AssertionError("the oracle answered " + done.result());
         }
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("first", taken.first());
-        body.put("count", taken.count());
-        body.put("epoch", done.at().epoch().value());
-        return Json.response(200, body);
+        return Json.response(
+                200,
+                JsonObject.with("first", taken.first())
+                        .and("count", taken.count())
+                        .and("epoch", done.at().epoch().value()));
     }
 }

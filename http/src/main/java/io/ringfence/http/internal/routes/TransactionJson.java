@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.api.Outcome.Done;
 import io.ringfence.http.Utf8;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryCommand.Condition;
@@ -131,11 +132,13 @@ final class TransactionJson {
 
     /** The response body, with the result of each operation that was executed. */
     static Map<String, Object> answer(Transaction transaction, Done<TransactionReply> done) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("succeeded", done.result().succeeded());
-        body.put(
-                "results",
-                transaction.carried(done.result()).stream().map(TransactionJson::result).toList());
+        JsonObject body =
+                JsonObject.with("succeeded", done.result().succeeded())
+                        .and(
+                                "results",
+                                transaction.carried(done.result()).stream()
+                                        .map(TransactionJson::result)
+                                        .toList());
         body.putAll(Json.entryId(done.at()));
         return body;
     }

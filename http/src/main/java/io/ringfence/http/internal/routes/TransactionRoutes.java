@@ -23,8 +23,10 @@ import io.ringfence.machines.SuiteReply;
 import io.ringfence.machines.Transaction;
 import io.ringfence.machines.Transaction.Check;
 import io.ringfence.machines.TransactionReply;
+import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/transactions}: applies several key operations atomically. */
@@ -59,19 +61,21 @@ final class TransactionRoutes {
 
     private CompletionStage<Response> submit(Request request) {
         Duration within = Requests.timeout(request, settings);
-        SessionHeaders.of(request);
+        Optional<InSession> session = SessionHeaders.of(request);
         return request.body(limit, within)
                 .thenApply(body -> TransactionJson.read(Json.read(body.toByteArray())))
-                .thenCompose(transaction -> submit(request, transaction, within));
+                .thenCompose(transaction -> submit(request, transaction, session, within));
     }
 
     private CompletionStage<Response> submit(
-            Request request, Transaction transaction, Duration within) {
+            Request request,
+            Transaction transaction,
+            Optional<InSession> session,
+            Duration within) {
         authorize(request.caller(), transaction);
         return Outcomes.toResponse(
-                Outcomes.submitted(request, transaction, within, group.toLeader())
+                Outcomes.submitted(group.toLeader(), transaction, session, within)
                         .thenApply(TransactionRoutes::explainUnsupported),
-                within,
                 done -> response(transaction, done));
     }
 

@@ -25,8 +25,11 @@ import java.util.concurrent.CompletionStage;
  * {@code /v1/watch}: streams the changes of a state machine from an index. It fetches more changes
  * only after the client has read the previous ones. The stream ends if the client falls behind the
  * changes that the replica retains.
+ *
+ * @param slots a watch that gets no slot is rejected, and its connection is closed
  */
-public final class WatchRoutes<C, R> {
+public record WatchRoutes<C, R>(
+        HttpSettings settings, OperatedGroup<C, R> group, WatchFeed<C, R> feed, WatchSlots slots) {
     /** After this many entries that are not part of the watch, the client gets its position. */
     private static final int POSITION_EVERY = 100;
 
@@ -36,25 +39,6 @@ public final class WatchRoutes<C, R> {
 
     /** The retry delay when all slots are taken. It is long, because many clients will retry. */
     private static final long FULL_MILLIS = 10_000;
-
-    private final HttpSettings settings;
-    private final OperatedGroup<C, R> group;
-    private final WatchFeed<C, R> feed;
-    private final WatchSlots slots;
-
-    /**
-     * @param slots a watch that gets no slot is rejected, and its connection is closed
-     */
-    WatchRoutes(
-            HttpSettings settings,
-            OperatedGroup<C, R> group,
-            WatchFeed<C, R> feed,
-            WatchSlots slots) {
-        this.settings = settings;
-        this.group = group;
-        this.feed = feed;
-        this.slots = slots;
-    }
 
     /**
      * The position of a stream.
@@ -124,7 +108,8 @@ public final class WatchRoutes<C, R> {
 
     /** Starts after every write that preceded the request. A read finds that index. */
     private CompletionStage<Response> startNow(Watch<C, R> watch, Duration within) {
-        return Outcomes.withTimeout(watch.handle().query(watch.query(), within), within)
+        return watch.handle()
+                .query(watch.query(), within)
                 .thenCompose(
                         outcome -> {
                             if (!(outcome instanceof Outcome.Done<R> done)) {
@@ -155,7 +140,6 @@ public final class WatchRoutes<C, R> {
     private CompletionStage<Response> startAt(Watch<C, R> watch, Index from, String head) {
         return Outcomes.toResponse(
                 watch.changes(from, Duration.ZERO),
-                Duration.ZERO,
                 done -> {
                     Changes<R> first = done.result();
                     Cursor place = new Cursor(first.next(), lastOf(first, from));

@@ -19,6 +19,7 @@ public record Access(List<Right> rights, BiConsumer<Request, String> check) {
 
     public static final Access STATUS = to(Right.STATUS);
     public static final Access OPERATE = to(Right.OPERATE);
+    public static final Access INSPECT = to(Right.INSPECT);
 
     public static Access to(Right right) {
         return to(right, (request, none) -> "");
@@ -44,6 +45,11 @@ public record Access(List<Right> rights, BiConsumer<Request, String> check) {
     public static Access toSome(Right... rights) {
         List<Right> any = List.of(rights);
         return new Access(any, (request, none) -> request.caller().requireSome(any));
+    }
+
+    /** Whether requests are written to the audit log. */
+    boolean isAudited() {
+        return rights.contains(Right.OPERATE) || rights.contains(Right.INSPECT);
     }
 
     boolean isOpen() {

@@ -6,7 +6,6 @@ import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Site.Found;
 import io.ringfence.http.internal.server.Site.Route;
-import io.ringfence.http.internal.token.Right;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +71,7 @@ public record Dispatcher(Guard guard, BrowserGuard browsers) {
                     "the method " + request.method() + " is not allowed here; use " + known;
             return done(Problem.rejected(405, sentence).response().with("Allow", known));
         }
-        if (!route.access().rights().contains(Right.OPERATE)) return run(route, request, found);
+        if (!route.access().isAudited()) return run(route, request, found);
         String action =
                 "%s at %s: %s %s in the group %s"
                         .formatted(

@@ -18,8 +18,9 @@ public record GroupPaths(Map<String, Routes> groups, Routes node, String first) 
 
     @Override
     public Optional<Found> at(String path) {
+        if (!path.startsWith("/groups/")) return node.at(path).or(() -> groups.get(first).at(path));
         Matcher named = GROUP.matcher(path);
-        if (!named.matches()) return node.at(path).or(() -> groups.get(first).at(path));
+        if (!named.matches()) return Optional.empty();
         String name = named.group(1);
         Routes routes = groups.get(name);
         if (routes == null) return Optional.empty();

@@ -11,6 +11,7 @@ import io.ringfence.protocol.Index;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -106,6 +107,10 @@ public final class Requests {
         return request.query("index")
                 .map(text -> number("index", text))
                 .map(value -> Refusal.validated(() -> Index.of(value)));
+    }
+
+    public static OptionalLong number(Request request, String name) {
+        return request.query(name).stream().mapToLong(text -> number(name, text)).findFirst();
     }
 
     public static int number(Request request, String name, int otherwise) {

@@ -92,7 +92,8 @@ final class ResponseWriter {
             if (bytes.isPresent()) length(out, bytes.getAsLong());
             else out.setChunked(true);
             if (!head) {
-                return StreamWriter.send(vertx.getOrCreateContext(), httpRequest, stream, memory);
+                return new StreamWriter(vertx.getOrCreateContext(), httpRequest, stream, memory)
+                        .send();
             }
             stream.ended();
             return out.end();

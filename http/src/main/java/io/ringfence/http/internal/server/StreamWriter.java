@@ -28,7 +28,10 @@ final class StreamWriter {
     private final ClientMemory memory;
     private final Promise<Void> sent = Promise.promise();
 
-    private StreamWriter(
+    /**
+     * @param context the context of the server's thread
+     */
+    StreamWriter(
             Context context,
             HttpServerRequest httpRequest,
             Response.Stream stream,
@@ -40,19 +43,11 @@ final class StreamWriter {
         this.memory = memory;
     }
 
-    /**
-     * @param context the context of the server's thread
-     * @return a future that fails if the client has disconnected
-     */
-    static Future<Void> send(
-            Context context,
-            HttpServerRequest httpRequest,
-            Response.Stream stream,
-            ClientMemory memory) {
-        StreamWriter writer = new StreamWriter(context, httpRequest, stream, memory);
-        writer.out.exceptionHandler(writer::ended);
-        writer.next();
-        return writer.sent.future();
+    /** Returns a future that fails if the client has disconnected. */
+    Future<Void> send() {
+        out.exceptionHandler(this::ended);
+        next();
+        return sent.future();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ringfence.http.internal.status;
 
 import io.ringfence.EffectsStatus;
+import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.outbox.OutboxStatus;
 import java.util.ArrayList;
@@ -41,6 +42,24 @@ final class DeliveryHealth {
             case "restored" -> "its read model was written before the group was restored";
             default -> kind;
         };
+    }
+
+    /** A sentence for each outbox with dead letters, as the leader sees them. */
+    static List<String> deadLetters(List<ReplicaStatus> replicas) {
+        return replicas.stream()
+                .filter(each -> each.replicaRole() == ReplicaRole.LEADER)
+                .flatMap(each -> effects(each).stream())
+                .flatMap(effects -> effects.outboxes().stream())
+                .filter(outbox -> outbox.deadLetters() > 0)
+                .map(
+                        o ->
+                                "the outbox %s has %s dead letter%s"
+                                        .formatted(
+                                                o.name(),
+                                                o.deadLetters(),
+                                                o.deadLetters() == 1 ? "" : "s"))
+                .distinct()
+                .toList();
     }
 
     static List<String> overdueTasks(List<ReplicaStatus> replicas) {

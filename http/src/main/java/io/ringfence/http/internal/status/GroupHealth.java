@@ -3,7 +3,7 @@ package io.ringfence.http.internal.status;
 import io.ringfence.ClockStatus;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.RulesStatus;
+import io.ringfence.VersionStatus;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
@@ -106,7 +106,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
     /** Replicas that store entries and vote, but cannot apply the entries. */
     private static List<String> halted(List<ReplicaStatus> replicas) {
         return replicas.stream()
-                .filter(each -> each.rules().flatMap(RulesStatus::halted).isPresent())
+                .filter(each -> each.versions().flatMap(VersionStatus::halted).isPresent())
                 .map(ReplicaStatus::replica)
                 .toList();
     }
@@ -148,10 +148,13 @@ record GroupHealth(State state, String summary, List<String> missing) {
     private static List<String> warnings(List<ReplicaStatus> replicas) {
         List<String> all = new ArrayList<>(heaps(replicas, false));
         clock(replicas).map(ClockStatus::warnings).ifPresent(all::addAll);
+        all.addAll(DeliveryHealth.deadLetters(replicas));
         return all;
     }
 
-    /** A wrong clock and a heap that is filling up stop nothing, so the state stays. */
+    /**
+     * A wrong clock, a heap that is filling up and dead letters stop nothing, so the state stays.
+     */
     private GroupHealth warning(List<String> warnings) {
         if (warnings.isEmpty()) return this;
         return new GroupHealth(

@@ -1,12 +1,12 @@
 package io.ringfence.http.internal.status;
 
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -16,9 +16,9 @@ public final class MembersJson {
 
     public static Map<String, Object> of(NamedMembers named) {
         Members members = named.members();
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("voters", names(members.voters().keySet()));
-        json.put("before", names(members.before().keySet()));
+        JsonObject json =
+                JsonObject.with("voters", names(members.voters().keySet()))
+                        .and("before", names(members.before().keySet()));
         List<Map<String, Object>> learners = new ArrayList<>();
         members.learners().forEach((replica, aim) -> learners.add(learner(replica, aim)));
         json.put("learners", learners);
@@ -31,10 +31,8 @@ public final class MembersJson {
     }
 
     private static Map<String, Object> learner(ReplicaId replica, Members.Aim aim) {
-        Map<String, Object> learner = new LinkedHashMap<>();
-        learner.put("replica", replica.name());
-        learner.put("toVote", aim.votes());
-        learner.put("inPlaceOf", aim.inPlaceOf().map(ReplicaId::name).orElse(null));
-        return learner;
+        return JsonObject.with("replica", replica.name())
+                .and("toVote", aim.votes())
+                .and("inPlaceOf", aim.inPlaceOf().map(ReplicaId::name));
     }
 }

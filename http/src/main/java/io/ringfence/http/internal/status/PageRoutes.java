@@ -13,7 +13,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The status page, at {@code /}. Its files are in this jar. It reads {@code /v1/cluster}, {@code
- * /v1/status} and {@code /metrics} of the same node, and nothing else.
+ * /v1/status} and {@code /metrics} of the same node. Its inspector also reads {@code /v1/inspect},
+ * and retries and drops dead letters.
  */
 public final class PageRoutes {
     /** The page may load only its own scripts and styles, and connects to no other host. */
@@ -42,6 +43,7 @@ public final class PageRoutes {
                     Map.entry("details.js", SCRIPT),
                     Map.entry("digests.js", SCRIPT),
                     Map.entry("effects.js", SCRIPT),
+                    Map.entry("inspector.js", SCRIPT),
                     Map.entry("leader.js", SCRIPT),
                     Map.entry("charts.js", SCRIPT),
                     Map.entry("token.js", SCRIPT));

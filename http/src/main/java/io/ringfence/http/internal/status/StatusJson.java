@@ -8,10 +8,11 @@ import io.ringfence.GroupRules;
 import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
-import io.ringfence.RulesStatus;
 import io.ringfence.SnapshotFailure;
+import io.ringfence.VersionStatus;
 import io.ringfence.http.ServingLog;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
@@ -30,22 +31,18 @@ public final class StatusJson {
      * @param serving the responding node's view of the leader
      */
     public static Map<String, Object> of(List<ReplicaStatus> replicas, ServingState serving) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("group", replicas.stream().map(ReplicaStatus::group).findFirst().orElse(null));
-        json.put("health", of(GroupHealth.of(replicas, serving)));
-        json.put("members", GroupHealth.members(replicas).map(MembersJson::of).orElse(null));
-        json.put("rules", of(GroupRules.of(replicas)));
-        json.put("clock", GroupHealth.clock(replicas).map(StatusJson::of).orElse(null));
-        json.put("replicas", replicas.stream().map(StatusJson::of).toList());
-        return json;
+        return JsonObject.with("group", replicas.stream().map(ReplicaStatus::group).findFirst())
+                .and("health", of(GroupHealth.of(replicas, serving)))
+                .and("members", GroupHealth.members(replicas).map(MembersJson::of))
+                .and("rules", of(GroupRules.of(replicas)))
+                .and("clock", GroupHealth.clock(replicas).map(StatusJson::of))
+                .and("replicas", replicas.stream().map(StatusJson::of).toList());
     }
 
     private static Map<String, Object> of(GroupHealth health) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("state", health.state().text());
-        json.put("summary", health.summary());
-        json.put("missing", health.missing());
-        return json;
+        return JsonObject.with("state", health.state().text())
+                .and("summary", health.summary())
+                .and("missing", health.missing());
     }
 
     /** The serving states, each with how long ago it began. */
@@ -61,34 +58,34 @@ public final class StatusJson {
     }
 
     public static Map<String, Object> of(ReplicaStatus s) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("node", s.node());
-        json.put("group", s.group());
-        json.put("groupId", s.groupId().orElse(null));
-        json.put("replica", s.replica());
-        json.put("role", s.role());
-        json.put("term", s.term());
-        json.put("vote", s.vote().orElse(null));
-        json.put("last", Json.entryId(s.last()));
-        json.put("commitIndex", s.commitIndex());
-        json.put("appliedIndex", s.appliedIndex());
-        json.put("snapshot", Json.entryId(s.snapshot()));
-        json.put("snapshotFailure", s.snapshotFailure().map(StatusJson::of).orElse(null));
-        json.put("digest", s.digest().isEmpty() ? null : s.digest());
-        json.put("retainedFrom", s.retainedFrom());
-        json.put("resync", s.resync().map(StatusJson::of).orElse(null));
-        json.put("quarantine", s.quarantine().orElse(null));
-        json.put("serving", of(s.serving()));
-        json.put("leader", s.leader().orElse(null));
-        json.put("phase", s.phase().orElse(null));
-        json.put("discarded", s.discarded());
-        json.put("fenced", s.fenced());
-        json.put("lastFailover", s.lastFailover().map(StatusJson::of).orElse(null));
-        json.put("reachable", s.reachable());
-        json.put("ageMillis", s.ageMillis());
-        json.put("process", s.process().map(StatusJson::of).orElse(null));
-        json.put("heap", s.heap().map(heap -> of(heap, s.replica())).orElse(null));
-        json.put("rules", s.rules().map(StatusJson::of).orElse(null));
+        JsonObject json =
+                JsonObject.with("node", s.node())
+                        .and("group", s.group())
+                        .and("groupId", s.groupId())
+                        .and("replica", s.replica())
+                        .and("role", s.role())
+                        .and("term", s.term())
+                        .and("vote", s.vote())
+                        .and("last", Json.entryId(s.last()))
+                        .and("commitIndex", s.commitIndex())
+                        .and("appliedIndex", s.appliedIndex())
+                        .and("snapshot", Json.entryId(s.snapshot()))
+                        .and("snapshotFailure", s.snapshotFailure().map(StatusJson::of))
+                        .and("digest", s.digest().isEmpty() ? null : s.digest())
+                        .and("retainedFrom", s.retainedFrom())
+                        .and("resync", s.resync().map(StatusJson::of))
+                        .and("quarantine", s.quarantine())
+                        .and("serving", of(s.serving()))
+                        .and("leader", s.leader())
+                        .and("phase", s.phase())
+                        .and("discarded", s.discarded())
+                        .and("fenced", s.fenced())
+                        .and("lastFailover", s.lastFailover().map(StatusJson::of))
+                        .and("reachable", s.reachable())
+                        .and("ageMillis", s.ageMillis())
+                        .and("process", s.process().map(StatusJson::of))
+                        .and("heap", s.heap().map(heap -> of(heap, s.replica())))
+                        .and("rules", s.versions().map(StatusJson::of));
         s.clock().ifPresent(clock -> json.put("clock", of(clock)));
         s.effects()
                 .ifPresent(
@@ -103,19 +100,15 @@ public final class StatusJson {
     }
 
     private static Map<String, Object> of(ClockStatus clock) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("timeMillis", clock.timeMillis());
-        json.put("agreedMillis", clock.agreedMillis());
-        json.put("differenceMillis", clock.differenceMillis());
-        json.put("warnings", clock.warnings());
-        return json;
+        return JsonObject.with("timeMillis", clock.timeMillis())
+                .and("agreedMillis", clock.agreedMillis())
+                .and("differenceMillis", clock.differenceMillis())
+                .and("warnings", clock.warnings());
     }
 
     private static Map<String, Object> timers(EffectsStatus effects) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("count", effects.timers());
-        json.put("lateMillis", effects.timersLateMillis());
-        return json;
+        return JsonObject.with("count", effects.timers())
+                .and("lateMillis", effects.timersLateMillis());
     }
 
     public static List<Map<String, Object>> outboxes(List<OutboxStatus> outboxes) {
@@ -123,56 +116,43 @@ public final class StatusJson {
     }
 
     private static Map<String, Object> of(OutboxStatus outbox) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", outbox.name());
-        json.put("events", outbox.events());
-        json.put("bytes", outbox.bytes());
-        json.put("oldest", outbox.oldest().map(Json::entryId).orElse(null));
-        json.put("oldestPosition", outbox.oldestPosition().orElse(null));
-        json.put("ageMillis", outbox.ageMillis());
-        json.put("handled", outbox.handled());
-        json.put("failures", outbox.failures());
-        json.put("lastError", outbox.lastError().orElse(null));
-        json.put("stopped", outbox.stopped().orElse(null));
-        json.put("callAgeMillis", outbox.call().map(OutboxStatus.Call::ageMillis).orElse(null));
-        json.put("problem", outbox.problem().orElse(null));
-        return json;
+        return JsonObject.with("name", outbox.name())
+                .and("events", outbox.events())
+                .and("bytes", outbox.bytes())
+                .and("oldest", outbox.oldest().map(Json::entryId))
+                .and("oldestPosition", outbox.oldestPosition())
+                .and("ageMillis", outbox.ageMillis())
+                .and("deadLetters", outbox.deadLetters())
+                .and("handled", outbox.handled())
+                .and("failures", outbox.failures())
+                .and("lastError", outbox.lastError())
+                .and("stopped", outbox.stopped())
+                .and("callAgeMillis", outbox.call().map(OutboxStatus.Call::ageMillis))
+                .and("problem", outbox.problem());
     }
 
     private static Map<String, Object> of(EffectsStatus.OverdueTask task) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", task.name());
-        json.put("ageMillis", task.ageMillis());
-        return json;
+        return JsonObject.with("name", task.name()).and("ageMillis", task.ageMillis());
     }
 
     public static Map<String, Object> of(FailoverBound bound) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("endedMillis", bound.endedMillis());
-        json.put("silentMillis", bound.silentMillis());
-        return json;
+        return JsonObject.with("endedMillis", bound.endedMillis())
+                .and("silentMillis", bound.silentMillis());
     }
 
     private static Map<String, Object> of(SnapshotFailure failure) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("at", Json.entryId(failure.at()));
-        json.put("reason", failure.reason());
-        return json;
+        return JsonObject.with("at", Json.entryId(failure.at())).and("reason", failure.reason());
     }
 
     private static Map<String, Object> of(Resync resync) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("snapshot", Json.entryId(resync.snapshot()));
-        json.put("source", resync.source().name());
-        json.put("storedBytes", resync.storedBytes());
-        json.put("bytes", resync.bytes());
-        return json;
+        return JsonObject.with("snapshot", Json.entryId(resync.snapshot()))
+                .and("source", resync.source().name())
+                .and("storedBytes", resync.storedBytes())
+                .and("bytes", resync.bytes());
     }
 
     private static Map<String, Object> of(Failover failover) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("lost", failover.lost());
-        json.put("epoch", failover.epoch());
+        JsonObject json = JsonObject.with("lost", failover.lost()).and("epoch", failover.epoch());
         Map<String, Object> millis = new LinkedHashMap<>();
         failover.millis()
                 .forEach((phase, at) -> millis.put(phase.name().toLowerCase(Locale.ROOT), at));
@@ -182,50 +162,42 @@ public final class StatusJson {
     }
 
     private static Map<String, Object> of(ProcessStatus process) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("version", process.version());
-        json.put("uptimeMillis", process.uptimeMillis());
-        json.put("heapBytes", process.heapBytes());
-        json.put("heapMaxBytes", process.heapMaxBytes());
-        json.put("diskFreeBytes", process.diskFreeBytes());
-        json.put("diskBytes", process.diskBytes());
-        json.put("page", process.page().orElse(null));
-        return json;
+        return JsonObject.with("version", process.version())
+                .and("uptimeMillis", process.uptimeMillis())
+                .and("heapBytes", process.heapBytes())
+                .and("heapMaxBytes", process.heapMaxBytes())
+                .and("diskFreeBytes", process.diskFreeBytes())
+                .and("diskBytes", process.diskBytes())
+                .and("page", process.page());
     }
 
     private static Map<String, Object> of(HeapStatus heap, String replica) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("level", heap.level());
-        json.put("full", heap.isFull());
-        json.put("liveBytes", heap.liveBytes());
-        json.put("maxBytes", heap.maxBytes());
-        json.put("fullBytes", heap.fullBytes());
-        json.put("warning", heap.warning(replica).orElse(null));
-        return json;
+        return JsonObject.with("level", heap.level())
+                .and("full", heap.isFull())
+                .and("liveBytes", heap.liveBytes())
+                .and("maxBytes", heap.maxBytes())
+                .and("fullBytes", heap.fullBytes())
+                .and("warning", heap.warning(replica));
     }
 
-    private static Map<String, Object> of(GroupRules rules) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("version", rules.version());
-        json.put("next", rules.next());
-        json.put("missing", rules.missing());
-        json.put("earlier", rules.earlier());
-        json.put("format", rules.format());
-        json.put("nextFormat", rules.nextFormat());
-        json.put("missingFormat", rules.missingFormat());
-        json.put("summary", rules.summary().orElse(null));
-        return json;
+    private static Map<String, Object> of(GroupRules versions) {
+        return JsonObject.with("version", versions.version())
+                .and("next", versions.next())
+                .and("missing", versions.missing())
+                .and("earlier", versions.earlier())
+                .and("format", versions.format())
+                .and("nextFormat", versions.nextFormat())
+                .and("missingFormat", versions.missingFormat())
+                .and("summary", versions.summary());
     }
 
-    private static Map<String, Object> of(RulesStatus rules) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("known", rules.known());
-        json.put("version", rules.version());
-        json.put("oldest", rules.oldest());
-        json.put("halted", rules.halted().orElse(null));
-        json.put("knownFormat", rules.knownFormat());
-        json.put("format", rules.format());
-        return json;
+    private static Map<String, Object> of(VersionStatus versions) {
+        return JsonObject.with("known", versions.known())
+                .and("version", versions.version())
+                .and("oldest", versions.oldest())
+                .and("halted", versions.halted())
+                .and("knownFormat", versions.knownFormat())
+                .and("format", versions.format());
     }
 
     private static Map<String, Object> of(ServingState serving) {
@@ -240,10 +212,6 @@ public final class StatusJson {
     }
 
     private static Map<String, Object> serving(String state, Long epoch, String reason) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("state", state);
-        json.put("epoch", epoch);
-        json.put("reason", reason);
-        return json;
+        return JsonObject.with("state", state).and("epoch", epoch).and("reason", reason);
     }
 }

@@ -4,52 +4,39 @@ import io.ringfence.Readiness;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
-/** Status, cluster and health of a node. */
-public final class StatusRoutes {
+/**
+ * Status, cluster and health of a node.
+ *
+ * @param names all groups on this server
+ */
+public record StatusRoutes(OperatedGroup<?, ?> group, List<String> names) {
     /** The second path is that of Akka Management. */
     static final List<String> READY = List.of("/health/ready", "/ready");
 
     private static final int TIMEOUT_SECONDS = 5;
 
-    private final OperatedGroup<?, ?> group;
-    private final List<String> names;
-
-    /**
-     * @param names all groups on this server
-     */
-    public StatusRoutes(OperatedGroup<?, ?> group, List<String> names) {
-        this.group = group;
-        this.names = names;
-    }
-
     public void addTo(Routes routes) {
-        on(routes, "/v1/status", Access.STATUS, this::status);
-        on(routes, "/v1/cluster", Access.STATUS, this::cluster);
-        on(routes, "/health/alive", Access.OPEN, this::alive);
-        READY.forEach(path -> on(routes, path, Access.OPEN, this::ready));
-        on(routes, "/health/serving", Access.OPEN, this::serving);
+        routes.on("GET", "/v1/status", Access.STATUS, request -> status())
+                .on("GET", "/v1/cluster", Access.STATUS, request -> cluster())
+                .on("GET", "/health/alive", Access.OPEN, request -> alive())
+                .on("GET", "/health/serving", Access.OPEN, request -> serving());
+        READY.forEach(path -> routes.on("GET", path, Access.OPEN, request -> ready()));
         // The path of Akka Management.
-        on(routes, "/alive", Access.OPEN, this::alive);
-    }
-
-    private static void on(
-            Routes routes, String path, Access access, Supplier<CompletionStage<Response>> answer) {
-        routes.on("GET", path, access, request -> answer.get());
+        routes.on("GET", "/alive", Access.OPEN, request -> alive());
     }
 
     private CompletionStage<Response> status() {
@@ -60,6 +47,7 @@ public final class StatusRoutes {
         Map<String, Object> body = StatusJson.of(status);
         body.put("failoverBound", StatusJson.of(group.handle().failoverBound()));
         body.put("history", StatusJson.history(group.history(), System.nanoTime()));
+        body.put("inspector", group.handle().inspector().isPresent());
         if (names.size() > 1) body.put("groups", names);
         return Json.response(200, body);
     }
@@ -72,17 +60,12 @@ public final class StatusRoutes {
     }
 
     static CompletionStage<Response> withTimeout(CompletionStage<Response> answer) {
-        CompletableFuture<Response> first = new CompletableFuture<>();
-        answer.whenComplete(
-                (response, failure) ->
-                        first.complete(
-                                failure == null
-                                        ? response
-                                        : Problem.notServing("no status: " + failure).response()));
-        return first.completeOnTimeout(
-                Problem.notServing("no status within " + TIMEOUT_SECONDS + " s").response(),
-                TIMEOUT_SECONDS,
-                TimeUnit.SECONDS);
+        return answer.exceptionally(e -> Problem.notServing("no status: " + e).response())
+                .toCompletableFuture()
+                .completeOnTimeout(
+                        Problem.notServing("no status within " + TIMEOUT_SECONDS + " s").response(),
+                        TIMEOUT_SECONDS,
+                        TimeUnit.SECONDS);
     }
 
     /**
@@ -113,9 +96,7 @@ public final class StatusRoutes {
     }
 
     private static Response served(Term epoch, Optional<String> warning) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("ready", true);
-        body.put("epoch", epoch.value());
+        JsonObject body = JsonObject.with("ready", true).and("epoch", epoch.value());
         warning.ifPresent(text -> body.put("warning", text));
         return Json.response(200, body);
     }

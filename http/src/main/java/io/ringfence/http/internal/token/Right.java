@@ -10,7 +10,8 @@ public enum Right {
     WRITE_LEASES,
     TIMESTAMPS,
     STATUS,
-    OPERATE;
+    OPERATE,
+    INSPECT;
 
     /** The response to a conditional write reveals the state, so writing includes reading. */
     boolean includes(Right other) {
@@ -22,7 +23,7 @@ public enum Right {
 
     /** Whether it can be limited to the names with a prefix. */
     public boolean hasPrefix() {
-        return this != TIMESTAMPS && this != STATUS && this != OPERATE;
+        return this != TIMESTAMPS && this != STATUS && this != OPERATE && this != INSPECT;
     }
 
     /** The name in a token file. */

@@ -49,8 +49,8 @@ public record TokenLine(String secret, Account account) {
                         + position
                         + " is not a right: write read-keys, write-keys, read-leases or"
                         + " write-leases with an optional =PREFIX (percent-encoded, without"
-                        + " quotes), timestamps, status or operate, each with an optional @GROUP"
-                        + " before any prefix; or only all");
+                        + " quotes), timestamps, status, operate or inspect, each with an optional"
+                        + " @GROUP before any prefix; or only all");
     }
 
     private static String checked(String secret) {

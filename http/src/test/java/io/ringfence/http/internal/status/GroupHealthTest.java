@@ -76,7 +76,31 @@ class GroupHealthTest {
                 Optional.of("refused"),
                 Optional.of(0),
                 Optional.of(stopped).filter(kind -> !kind.isEmpty()),
-                Optional.of(new OutboxStatus.Call("event 3/17.0", callMillis, callMillis > 0)));
+                Optional.of(new OutboxStatus.Call("event 3/17.0", callMillis, callMillis > 0)),
+                0);
+    }
+
+    @Test
+    void deadLettersAreAWarningThatLeavesTheStateAlone() {
+        OutboxStatus webhooks =
+                new OutboxStatus(
+                        "webhooks",
+                        0,
+                        300,
+                        Optional.empty(),
+                        0,
+                        true,
+                        0,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        2);
+        assertHealth(
+                List.of(Replicas.with(R1, new EffectsStatus(0, 0, List.of(webhooks))), R2, R3),
+                State.HEALTHY,
+                "Healthy: 3 of 3 replicas, 1 may fail. Warning: the outbox webhooks has 2 dead"
+                        + " letters");
     }
 
     @Test

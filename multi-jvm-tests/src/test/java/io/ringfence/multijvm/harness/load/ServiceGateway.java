@@ -10,7 +10,6 @@ import io.ringfence.multijvm.harness.history.Result;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
@@ -59,21 +58,12 @@ public final class ServiceGateway implements Gateway, AutoCloseable {
         String id = process.pid() + "-" + ids.incrementAndGet();
         CompletableFuture<Answer<Result>> answer = new CompletableFuture<>();
         asked.put(id, answer);
-        write(id + " " + words(key, call) + "\n");
+        process.tell(id + " " + words(key, call));
         answer.completeOnTimeout(
                 new Answer.Unknown<>("the service is silent"),
                 SILENT.toMillis(),
                 TimeUnit.MILLISECONDS);
         return answer.join();
-    }
-
-    private synchronized void write(String line) {
-        try {
-            process.input().write(line.getBytes(StandardCharsets.UTF_8));
-            process.input().flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(process.lastLines(20), e);
-        }
     }
 
     private static String words(String key, Call call) {

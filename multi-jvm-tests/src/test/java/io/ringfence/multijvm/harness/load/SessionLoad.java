@@ -6,7 +6,6 @@ import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.Ticket;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,12 +21,10 @@ public final class SessionLoad implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LIMIT = TestCluster.FORMING;
     private static final Duration PAUSE = Duration.ofMillis(20);
-    private static final Duration PACE = Duration.ofMillis(10);
+    private static final Duration PACE = Duration.ofMillis(20);
 
     /** For a load that runs while JVMs start. */
-    private static final Duration SLOW_PACE = Duration.ofMillis(40);
-
-    private static final Duration STOP = LIMIT.plusSeconds(10);
+    private static final Duration SLOW_PACE = Duration.ofMillis(150);
 
     /** A session stores up to 1,024 responses for retries. */
     private static final int ANSWERS = 1000;
@@ -36,19 +33,19 @@ public final class SessionLoad implements AutoCloseable {
     private final String prefix;
     private final UnaryOperator<Ticket> next;
     private final Map<Ticket, Attempt> done = new ConcurrentHashMap<>();
-    private final List<Thread> clients = new ArrayList<>();
-    private Duration pace = PACE;
-    private volatile boolean stopped;
-    private volatile Throwable failure;
+    private final Workers workers = new Workers();
+    private final Map<Integer, Ticket> tickets = new ConcurrentHashMap<>();
 
-    private SessionLoad(TestCluster cluster, String prefix, int count, UnaryOperator<Ticket> next) {
+    private SessionLoad(
+            TestCluster cluster,
+            String prefix,
+            int count,
+            Duration pace,
+            UnaryOperator<Ticket> next) {
         this.cluster = cluster;
         this.prefix = prefix;
         this.next = next;
-        for (int client = 0; client < count; client++) {
-            int number = client;
-            clients.add(new Thread(() -> writeAll(number), "session-" + client));
-        }
+        workers.start(count, pace, this::takeTurn);
     }
 
     /**
@@ -56,30 +53,22 @@ public final class SessionLoad implements AutoCloseable {
      * full opens another.
      */
     public static SessionLoad start(TestCluster cluster, String prefix, int clients) {
-        return start(new SessionLoad(cluster, prefix, clients, Ticket::next));
+        return new SessionLoad(cluster, prefix, clients, PACE, Ticket::next);
     }
 
     /** Each client acknowledges a response with its next write, so it can write indefinitely. */
     public static SessionLoad startEndless(TestCluster cluster, String prefix, int clients) {
-        SessionLoad load = new SessionLoad(cluster, prefix, clients, Ticket::nextOfAnswered);
-        load.pace = SLOW_PACE;
-        return start(load);
-    }
-
-    private static SessionLoad start(SessionLoad load) {
-        load.clients.forEach(Thread::start);
-        return load;
+        return new SessionLoad(cluster, prefix, clients, SLOW_PACE, Ticket::nextOfAnswered);
     }
 
     /** The writes that are done so far. No write has another outcome. */
     public Map<Ticket, Attempt> done() {
-        if (failure != null) throw new AssertionError("a client failed", failure);
+        workers.check();
         return Map.copyOf(done);
     }
 
     public void awaitMore(int count, Duration atMost) {
-        int wanted = done.size() + count;
-        cluster.await(count + " more writes are done", atMost, () -> done().size() >= wanted);
+        workers.awaitMore(cluster, count, atMost, done::size);
     }
 
     public Map<Ticket, Attempt> stop() {
@@ -89,31 +78,16 @@ public final class SessionLoad implements AutoCloseable {
 
     @Override
     public void close() {
-        stopped = true;
-        for (Thread client : clients) {
-            try {
-                client.join(STOP.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        workers.close();
     }
 
-    private void writeAll(int client) {
-        try {
-            Ticket ticket = Ticket.first(open(client));
-            for (int number = 1; !stopped; number++) {
-                String key = prefix + "/" + client + "/" + number;
-                done.put(ticket, write(key, client, ticket));
-                ticket = next.apply(ticket);
-                if (ticket.sequence() - ticket.acknowledgedBelow() >= ANSWERS) {
-                    ticket = Ticket.first(open(client));
-                }
-                LockSupport.parkNanos(pace.toNanos());
-            }
-        } catch (RuntimeException | AssertionError e) {
-            failure = e;
+    private void takeTurn(int client, int number) {
+        Ticket ticket = tickets.get(client);
+        if (ticket == null || ticket.sequence() - ticket.acknowledgedBelow() >= ANSWERS) {
+            ticket = Ticket.first(open(client));
         }
+        done.put(ticket, write(prefix + "/" + client + "/" + (number + 1), client, ticket));
+        tickets.put(client, next.apply(ticket));
     }
 
     private String open(int client) {

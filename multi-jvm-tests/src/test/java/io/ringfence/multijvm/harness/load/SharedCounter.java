@@ -13,10 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /**
  * A counter in one key, whose value lists each client's share. An increment is a compare-and-set.
@@ -56,27 +52,11 @@ public final class SharedCounter {
     public void incrementTo(long total) {
         long missing = total - total();
         assertThat(missing).isPositive();
-        ExecutorService threads = Executors.newFixedThreadPool(clients);
-        try {
-            List<Future<?>> running = new ArrayList<>();
-            for (int client = 0; client < clients; client++) {
-                int me = client;
-                long mine = missing / clients + (client < missing % clients ? 1 : 0);
-                running.add(threads.submit(() -> incrementOften(me, mine)));
-            }
-            for (Future<?> client : running) client.get();
-        } catch (ExecutionException e) {
-            throw new AssertionError("a client failed: " + e.getCause().getMessage(), e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        } finally {
-            threads.shutdownNow();
-        }
-    }
-
-    private void incrementOften(int client, long times) {
-        for (long i = 0; i < times; i++) increment(client);
+        Workers.runOnce(
+                clients,
+                client -> {
+                    for (long i = client; i < missing; i += clients) increment(client);
+                });
     }
 
     private void increment(int client) {

@@ -6,6 +6,8 @@ import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Registry.Item;
+import io.ringfence.multijvm.harness.ReplicaView;
+import io.ringfence.multijvm.harness.TestCluster;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -102,6 +104,18 @@ public record Tally(String prefix, List<Attempt> attempts) {
                 .map(a -> (a.answeredNanos() - a.sentNanos()) / 1_000_000)
                 .sorted()
                 .toList();
+    }
+
+    /**
+     * Waits until all replicas have caught up, and verifies the writes and their epochs.
+     *
+     * @return the leader
+     */
+    public ReplicaView verify(TestCluster cluster) {
+        ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
+        verify(cluster.node(leader.replica()).client());
+        verifyEpochsDoNotOverlap();
+        return leader;
     }
 
     /** Verifies the writes against the keys that the node returns. */

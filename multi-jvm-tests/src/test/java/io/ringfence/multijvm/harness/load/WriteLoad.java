@@ -7,7 +7,6 @@ import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -26,8 +25,6 @@ public final class WriteLoad implements AutoCloseable {
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration STOP = Duration.ofSeconds(90);
-
     /** The backoff after all nodes have rejected a write. */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -35,28 +32,19 @@ public final class WriteLoad implements AutoCloseable {
 
     private final TestCluster cluster;
     private final String prefix;
-    private final long intervalNanos;
-    private final long begunNanos = System.nanoTime();
     private final Duration moves;
+    private final Duration timeout;
     private final Map<Node, Long> restUntilNanos = new ConcurrentHashMap<>();
     private final Queue<Attempt> attempts = new ConcurrentLinkedQueue<>();
     private final AtomicInteger acknowledged = new AtomicInteger();
-    private final List<Thread> clients = new ArrayList<>();
+    private final Workers workers = new Workers();
     private boolean settled;
-    private Duration timeout = TIMEOUT;
-    private volatile boolean stopped;
-    private volatile Throwable failure;
 
-    private WriteLoad(
-            TestCluster cluster, String prefix, int clients, int writesPerSecond, Duration moves) {
+    private WriteLoad(TestCluster cluster, String prefix, Duration moves, Duration timeout) {
         this.cluster = cluster;
         this.prefix = prefix;
         this.moves = moves;
-        this.intervalNanos = Duration.ofSeconds(1).toNanos() * clients / writesPerSecond;
-        for (int client = 0; client < clients; client++) {
-            int number = client;
-            this.clients.add(new Thread(() -> write(number), "client-" + client));
-        }
+        this.timeout = timeout;
     }
 
     /**
@@ -67,7 +55,7 @@ public final class WriteLoad implements AutoCloseable {
      */
     public static WriteLoad start(
             TestCluster cluster, String prefix, int clients, int writesPerSecond) {
-        return started(new WriteLoad(cluster, prefix, clients, writesPerSecond, Duration.ZERO));
+        return startMoving(cluster, prefix, clients, writesPerSecond, Duration.ZERO);
     }
 
     /**
@@ -77,7 +65,7 @@ public final class WriteLoad implements AutoCloseable {
      */
     public static WriteLoad startMoving(
             TestCluster cluster, String prefix, int clients, int writesPerSecond, Duration moves) {
-        return started(new WriteLoad(cluster, prefix, clients, writesPerSecond, moves));
+        return new WriteLoad(cluster, prefix, moves, TIMEOUT).begin(clients, writesPerSecond);
     }
 
     /**
@@ -86,9 +74,7 @@ public final class WriteLoad implements AutoCloseable {
      */
     public static WriteLoad startPatient(
             TestCluster cluster, String prefix, int clients, int writesPerSecond, Duration waits) {
-        WriteLoad load = new WriteLoad(cluster, prefix, clients, writesPerSecond, waits);
-        load.timeout = waits;
-        return started(load);
+        return new WriteLoad(cluster, prefix, waits, waits).begin(clients, writesPerSecond);
     }
 
     /** Starts clients that each stay with one node, whatever happens to it. */
@@ -104,40 +90,33 @@ public final class WriteLoad implements AutoCloseable {
             int clientsPerNode,
             int writesPerSecond,
             Duration waits) {
-        int clients = clientsPerNode * cluster.nodes().size();
-        WriteLoad load = new WriteLoad(cluster, prefix, clients, writesPerSecond, Duration.ZERO);
+        WriteLoad load = new WriteLoad(cluster, prefix, Duration.ZERO, waits);
         load.settled = true;
-        load.timeout = waits;
-        return started(load);
+        return load.begin(clientsPerNode * cluster.nodes().size(), writesPerSecond);
     }
 
-    private static WriteLoad started(WriteLoad load) {
-        load.clients.forEach(Thread::start);
-        load.awaitAcknowledged("the first write is", TestCluster.FAILOVER, -1);
-        return load;
+    private WriteLoad begin(int clients, int writesPerSecond) {
+        workers.start(clients, Duration.ofSeconds(clients).dividedBy(writesPerSecond), this::write);
+        workers.await(
+                cluster,
+                "the first write is acknowledged",
+                TestCluster.FAILOVER,
+                () -> acknowledged.get() > 0);
+        return this;
     }
 
     /** Waits for a write that is acknowledged in an epoch above the given one. */
     public void awaitAcknowledgedAbove(long epoch, Duration atMost) {
-        awaitAcknowledged("a write in an epoch above " + epoch + " is", atMost, epoch);
-    }
-
-    private void awaitAcknowledged(String what, Duration atMost, long epoch) {
-        cluster.await(
-                what + " acknowledged",
+        workers.await(
+                cluster,
+                "a write in an epoch above " + epoch + " is acknowledged",
                 atMost,
-                () -> failure != null || tally().acknowledgedAbove(epoch).isPresent());
-        checkClients();
+                () -> tally().acknowledgedAbove(epoch).isPresent());
     }
 
     /** Waits until that many more writes were acknowledged. */
     public void awaitMore(int count, Duration atMost) {
-        int wanted = acknowledged.get() + count;
-        cluster.await(
-                count + " more writes are acknowledged",
-                atMost,
-                () -> failure != null || acknowledged.get() >= wanted);
-        checkClients();
+        workers.awaitMore(cluster, count, atMost, acknowledged::get);
     }
 
     /** The outcomes so far. */
@@ -147,42 +126,19 @@ public final class WriteLoad implements AutoCloseable {
 
     /** Stops the load, and returns all outcomes. */
     public Tally stop() {
-        close();
-        checkClients();
+        workers.stop();
         return tally();
     }
 
     @Override
     public void close() {
-        stopped = true;
-        for (Thread client : clients) {
-            try {
-                client.join(STOP.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        workers.close();
     }
 
-    private void checkClients() {
-        if (failure != null) throw new AssertionError("a client failed", failure);
-    }
-
-    private void write(int client) {
-        try {
-            long next = begunNanos + intervalNanos * client / clients.size();
-            for (int number = 0; !stopped; number++) {
-                LockSupport.parkNanos(next - System.nanoTime());
-                Attempt attempt = attempt(client, number);
-                attempts.add(attempt);
-                if (attempt.answer().isDone()) acknowledged.incrementAndGet();
-                // Clients that were blocked together keep their own slots, or the load would come
-                // in bursts.
-                next += intervalNanos * Math.max(1, (System.nanoTime() - next) / intervalNanos);
-            }
-        } catch (RuntimeException | AssertionError e) {
-            failure = e;
-        }
+    private void write(int client, int number) {
+        Attempt attempt = attempt(client, number);
+        attempts.add(attempt);
+        if (attempt.answer().isDone()) acknowledged.incrementAndGet();
     }
 
     private Attempt attempt(int client, int number) {
@@ -237,6 +193,6 @@ public final class WriteLoad implements AutoCloseable {
                         || attempt.answer().isRejected(Answer.UNREACHED)
                         || metClosingServer(attempt);
         long waited = attempt.answeredNanos() - attempt.sentNanos();
-        return elsewhere && waited <= moves.toNanos() && !stopped;
+        return elsewhere && waited <= moves.toNanos() && !workers.isStopped();
     }
 }

@@ -1,0 +1,90 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The {@link FlatRecord}s among the values of a declared type, which is a record or a sealed
+ * interface. An annotation may change the JSON in any way, so a type with one is left to Jackson.
+ */
+final class FlatRecords {
+    static final FlatRecords NONE = new FlatRecords(Map.of());
+
+    private final Map<Class<?>, FlatRecord> byClass;
+    private final FlatRecord[] all;
+
+    private FlatRecords(Map<Class<?>, FlatRecord> byClass) {
+        this.byClass = byClass;
+        this.all = byClass.values().toArray(FlatRecord[]::new);
+    }
+
+    /**
+     * @param mapper of the current data format, without modules of the user
+     */
+    static FlatRecords of(Class<?> declared, ObjectMapper mapper) {
+        if (!declared.isRecord() && !declared.isSealed()) return NONE;
+        List<Class<?>> types = withSubtypes(declared).distinct().toList();
+        boolean unique =
+                types.stream().map(Class::getSimpleName).distinct().count() == types.size();
+        if (!unique || types.stream().anyMatch(FlatRecords::isAnnotated)) return NONE;
+        Map<Class<?>, FlatRecord> byClass = new HashMap<>();
+        try {
+            boolean named =
+                    mapper.getSerializerProviderInstance()
+                                    .findTypeSerializer(mapper.constructType(declared))
+                            != null;
+            if (named != declared.isSealed()) return NONE;
+            for (Class<?> type : types.stream().filter(Class::isRecord).toList()) {
+                FlatRecord flat =
+                        FlatRecord.of(
+                                type,
+                                named ? type.getSimpleName() : null,
+                                mapper.getSerializerProviderInstance());
+                if (flat != null) byClass.put(type, flat);
+            }
+        } catch (JsonMappingException | NoSuchMethodException | IllegalArgumentException e) {
+            // Jackson reports the same problem for the value that has it.
+            return NONE;
+        }
+        return new FlatRecords(byClass);
+    }
+
+    private static Stream<Class<?>> withSubtypes(Class<?> type) {
+        Stream<Class<?>> permitted =
+                type.isSealed() ? Stream.of(type.getPermittedSubclasses()) : Stream.empty();
+        return Stream.concat(Stream.of(type), permitted.flatMap(FlatRecords::withSubtypes));
+    }
+
+    private static boolean isAnnotated(Class<?> type) {
+        List<AnnotatedElement> parts = new ArrayList<>(List.of(type));
+        parts.addAll(List.of(type.getDeclaredFields()));
+        for (Executable[] some :
+                List.of(type.getDeclaredMethods(), type.getDeclaredConstructors())) {
+            parts.addAll(List.of(some));
+            for (Executable each : some) parts.addAll(List.of(each.getParameters()));
+        }
+        return parts.stream().anyMatch(part -> part.getDeclaredAnnotations().length > 0)
+                || Stream.of(type.getInterfaces()).anyMatch(FlatRecords::isAnnotated);
+    }
+
+    /** Null if Jackson has to write the value. */
+    byte[] write(Object value) {
+        FlatRecord flat = value == null ? null : byClass.get(value.getClass());
+        return flat == null ? null : flat.write(value);
+    }
+
+    /** Null if Jackson has to read the text. */
+    Object read(byte[] json) {
+        for (FlatRecord each : all) {
+            if (each.starts(json)) return each.read(json);
+        }
+        return null;
+    }
+}

@@ -1,0 +1,41 @@
+package io.ringfence.protocol.effects;
+
+import io.ringfence.protocol.Payload;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A state machine's decision on a command or a timer, with its events and its reply encoded.
+ *
+ * @param after the state after all its events
+ * @param decoded the events, which spare the local replica their decoding
+ * @param commandType the name that the entry records for the inspector; may be empty
+ */
+public record EncodedDecision<S>(
+        List<Payload> events,
+        Payload reply,
+        Optional<String> refusal,
+        S after,
+        List<?> decoded,
+        EntryEffects effects,
+        String commandType) {
+    public EncodedDecision(
+            List<Payload> events,
+            Payload reply,
+            Optional<String> refusal,
+            S after,
+            List<?> decoded,
+            EntryEffects effects) {
+        this(events, reply, refusal, after, decoded, effects, "");
+    }
+
+    public EncodedDecision<S> withCommandType(String type) {
+        return new EncodedDecision<>(events, reply, refusal, after, decoded, effects, type);
+    }
+
+    /** A rejection, which leaves the state unchanged. */
+    public static <S> EncodedDecision<S> refused(String why, S state) {
+        return new EncodedDecision<>(
+                List.of(), Payload.EMPTY, Optional.of(why), state, List.of(), EntryEffects.NONE);
+    }
+}

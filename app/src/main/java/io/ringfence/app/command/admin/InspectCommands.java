@@ -1,0 +1,137 @@
+package io.ringfence.app.command.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.app.command.support.Table;
+import io.ringfence.internal.client.HttpRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "inspect",
+        description =
+                "Shows the entries, the state, the timers and the outboxes of a running replica, as"
+                        + " one line of JSON for each item.",
+        synopsisSubcommandLabel = "COMMAND")
+public final class InspectCommands {
+    /** Reads pages until it has enough items. */
+    abstract static class Listing extends ClientCommand {
+        private static final int PAGE_ITEMS_MAX = 500;
+
+        @Option(
+                names = "--search",
+                paramLabel = "WORDS",
+                defaultValue = "",
+                description = "Show only what contains all these words, or this trace id.")
+        private String search;
+
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                defaultValue = "20",
+                description = "How many items to show at most (default: ${DEFAULT-VALUE}).")
+        private int limit;
+
+        @Option(
+                names = "--from",
+                paramLabel = "N",
+                description = "Where to continue, as the previous call has printed it.")
+        private Long from;
+
+        /** The path below {@code /v1/inspect/}. */
+        abstract String route();
+
+        @Override
+        public Integer call() {
+            if (limit < 1) throw new CommandFailure(Exit.USAGE, "--limit must be at least 1");
+            int shown = 0;
+            JsonNode page;
+            do {
+                page = read(Math.min(limit - shown, PAGE_ITEMS_MAX));
+                if (page.has("value")) print(page.get("value"));
+                page.path("items").forEach(this::print);
+                shown += page.path("items").size();
+                from = page.path("next").isNumber() ? page.path("next").asLong() : null;
+            } while (from != null && shown < limit);
+            if (from != null) console.err().println("for more, add --from " + from);
+            else if (shown == 0 && !page.has("value")) console.err().println("nothing was found");
+            return Exit.OK;
+        }
+
+        private JsonNode read(int items) {
+            HttpRequest request =
+                    client().request("/v1/inspect/" + route())
+                            .query("search=" + NodeCalls.escaped(search))
+                            .query("limit=" + items);
+            return sendForJson(from == null ? request : request.query("from=" + from));
+        }
+
+        private void print(JsonNode item) {
+            console.out().println(options.json ? Json.text(item) : Table.plain(Json.text(item)));
+        }
+    }
+
+    @Command(
+            name = "entries",
+            description = "Shows the entries that the log still holds, the newest first.")
+    public static final class Entries extends Listing {
+        @Override
+        String route() {
+            return "entries";
+        }
+    }
+
+    @Command(name = "state", description = "Shows the parts of the state, or of a value in it.")
+    public static final class State extends Listing {
+        @Parameters(
+                paramLabel = "PATH",
+                arity = "0..1",
+                defaultValue = "",
+                description = "Fields, keys and positions, such as /jobs/17.")
+        private String path;
+
+        @Override
+        String route() {
+            return "state?path=" + NodeCalls.escaped(path);
+        }
+    }
+
+    @Command(name = "timers", description = "Shows the timers, the earliest first.")
+    public static final class Timers extends Listing {
+        @Override
+        String route() {
+            return "timers";
+        }
+    }
+
+    @Command(
+            name = "outbox",
+            description = "Shows the events that wait in an outbox, the oldest first.")
+    public static final class Outbox extends Listing {
+        @Parameters(paramLabel = "OUTBOX", description = "The name of the outbox.")
+        private String name;
+
+        @Override
+        String route() {
+            return "outboxes/" + NodeCalls.escaped(name);
+        }
+    }
+
+    @Command(
+            name = "dead-letters",
+            description = "Shows the dead letters of an outbox, with their last errors.")
+    public static final class DeadLetters extends Listing {
+        @Parameters(paramLabel = "OUTBOX", description = "The name of the outbox.")
+        private String name;
+
+        @Override
+        String route() {
+            return "outboxes/" + NodeCalls.escaped(name) + "/dead-letters";
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Checks that the released settings and commands still exist. */
+package io.ringfence.released;

@@ -1,0 +1,254 @@
+package io.ringfence.style;
+
+import static io.ringfence.style.Pages.blocks;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.RingfenceConfig;
+import io.ringfence.TestPorts;
+import io.ringfence.api.RingfenceClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The code that a reader copies out of the documents. */
+@Tag("ci")
+class DocumentedCodeTest {
+    private static final String API = "docs/use/java-api.md";
+    private static final String SPRING = "docs/use/spring-boot.md";
+    private static final String EXAMPLE = "examples/spring-boot/";
+
+    /** Each has a test of its own. */
+    private static final Set<String> RUN_ELSEWHERE =
+            Set.of(
+                    "README.md",
+                    "docs/use/tutorial.md",
+                    "docs/use/existing-cluster.md",
+                    "docs/use/java-client.md",
+                    SPRING);
+
+    private static final String DOWNING = "akka.cluster.downing-provider-class";
+
+    private static final String IMPORTS =
+            """
+            import static java.nio.charset.StandardCharsets.UTF_8;
+            import static org.junit.jupiter.api.Assertions.assertEquals;
+
+            import akka.actor.BootstrapSetup;
+            import akka.actor.setup.ActorSystemSetup;
+            import akka.actor.typed.ActorRef;
+            import akka.actor.typed.ActorSystem;
+            import akka.actor.typed.Behavior;
+            import akka.actor.typed.Props;
+            import akka.actor.typed.javadsl.AskPattern;
+            import akka.actor.typed.javadsl.Behaviors;
+            import akka.pattern.StatusReply;
+            import com.typesafe.config.*;
+            import io.ringfence.*;
+            import io.ringfence.api.*;
+            import io.ringfence.fence.*;
+            import io.ringfence.http.OperatorHttp;
+            import io.ringfence.outbox.*;
+            import io.ringfence.testkit.MachineRun;
+            import java.time.Instant;
+            import io.ringfence.machines.*;
+            import io.ringfence.machines.CounterCommand.Add;
+            import io.ringfence.machines.CounterCommand.CompareAndSet;
+            import io.ringfence.machines.LeaseCommand.Acquire;
+            import io.ringfence.machines.RegistryCommand.*;
+            import io.ringfence.machines.Transaction.Check;
+            import io.ringfence.persistence.*;
+            import io.ringfence.protocol.*;
+            import io.ringfence.testkit.MachineCheck;
+            import java.nio.file.Path;
+            import java.time.Duration;
+            import java.util.List;
+            import java.util.Optional;
+            import java.util.concurrent.CompletionStage;
+            import java.util.function.Function;
+            import org.junit.jupiter.api.Test;
+            import org.junit.jupiter.api.io.TempDir;
+            import org.pcollections.HashTreePMap;
+            import org.pcollections.PMap;
+            """;
+
+    /** What statements stand in, with what the text before them explains. */
+    private static final String AROUND =
+            """
+            abstract class Code%d {
+                interface Disk { void append(EntryId token, String line); }
+
+                ActorSystem<Void> system;
+                RegistryCommand command;
+                GroupClient<RegistryCommand, RegistryReply> registry;
+                GroupClient<LeaseCommand, LeaseReply> leases;
+                Group<?, RegistryCommand, RegistryReply> group;
+                Outcome.Done<RegistryReply> listing;
+                javax.sql.DataSource dataSource;
+                java.sql.Connection connection;
+                EntryId token;
+                Duration within;
+                Disk disk;
+                String line;
+                byte[] less, order;
+
+                abstract void write(java.sql.Connection connection);
+                abstract void learn(RegistryReply change, EntryId at);
+                abstract void stopWorking();
+                abstract void charge(String key, String seat);
+                abstract Exception refused();
+
+                void run() throws Exception {
+            %s
+                }
+            }
+            """;
+
+    @TempDir Path root;
+
+    @Test
+    void itCompilesAndTheTestOfAnActorPasses() throws Exception {
+        StringBuilder source = new StringBuilder(IMPORTS);
+        for (String page : Pages.manual()) {
+            if (RUN_ELSEWHERE.contains(page)) continue;
+            for (String piece : blocks(page, "java")) source.append(type(piece, source.length()));
+        }
+        String comment = Pages.text("node/src/main/java/io/ringfence/Ringfence.java");
+        String hostless = Pages.found("(?s)<pre>\\{@code(.*?)}</pre>", comment).get(0);
+        source.append(type(hostless.replace(" * ", ""), source.length()));
+        compile(source.toString().replace(":2551", ":" + TestPorts.free()));
+        try (URLClassLoader loader = new URLClassLoader(new URL[] {root.toUri().toURL()})) {
+            Class<?> test = loader.loadClass("Documented");
+            Method method = test.getDeclaredMethod("theFirstOrderIsNumberOne", Path.class);
+            method.setAccessible(true);
+            method.invoke(test.getConstructor().newInstance(), root.resolve("data"));
+        }
+    }
+
+    @Test
+    void theExampleOfTheReadmeRunsAndKeepsItsState() throws Exception {
+        String example = blocks("README.md", "java").get(0);
+        Files.writeString(
+                root.resolve("Tickets.java"), example.replace(":25520", ":" + TestPorts.free()));
+
+        assertThat(runTickets()).contains("sold, 98 left");
+        assertThat(runTickets()).contains("sold, 96 left");
+    }
+
+    private List<String> runTickets() throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String jar = Pages.ROOT.resolve("node/target/ringfence.jar").toAbsolutePath().toString();
+        String logging = Pages.found("java (-Dlogback\\S+)", Pages.text("README.md")).get(0);
+        Path output = root.resolve("output");
+        Process process =
+                new ProcessBuilder(
+                                java,
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:+UseSerialGC",
+                                logging,
+                                "-cp",
+                                jar,
+                                "Tickets.java")
+                        .directory(root.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        try {
+            assertThat(process.waitFor(3, TimeUnit.MINUTES)).as("the example exits").isTrue();
+            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+            return Files.readAllLines(output);
+        } finally {
+            process.destroy();
+        }
+    }
+
+    private static String type(String piece, int number) {
+
+        if (piece.startsWith("@Test")) return "public class Documented {" + piece + "}";
+        if (piece.startsWith("interface ")) return piece;
+        if (piece.startsWith("public ")) return piece.substring("public ".length());
+        return AROUND.formatted(number, piece);
+    }
+
+    private void compile(String source) throws IOException {
+        List<String> words = new ArrayList<>(List.of("--release", "17", "-proc:none"));
+        words.addAll(List.of("-cp", System.getProperty("java.class.path"), "-d", root.toString()));
+        words.add(Files.writeString(root.resolve("Documented.java"), source).toString());
+        StringWriter said = new StringWriter();
+        PrintWriter out = new PrintWriter(said, true);
+        int code =
+                ToolProvider.findFirst("javac")
+                        .orElseThrow()
+                        .run(out, out, words.toArray(String[]::new));
+        assertThat(code).as(said::toString).isZero();
+    }
+
+    /** {@code SpringExampleIT} builds and runs it. */
+    @Test
+    void beansAndDependenciesAreThoseOfTheExample() {
+        String application =
+                Stream.of("Jobs", "JobsController", "FinishedJobs")
+                        .map(name -> Pages.text(EXAMPLE + "src/main/java/jobs/" + name + ".java"))
+                        .collect(Collectors.joining());
+        assertThat(blocks(SPRING, "java"))
+                .isNotEmpty()
+                .allSatisfy(beans -> assertThat(application).containsIgnoringWhitespaces(beans));
+        assertThat(Pages.text(EXAMPLE + "build.gradle"))
+                .containsIgnoringWhitespaces(
+                        blocks(SPRING, "groovy").get(0),
+                        blocks("README.md", "groovy")
+                                .get(0)
+                                .replace("ringfence-node", "ringfence-spring-boot-starter"));
+    }
+
+    @Test
+    void aReplicaTakesItsSettings() {
+        Config config = RingfenceConfig.load(settings(0));
+        assertThatCode(() -> RingfenceConfig.check(config)).doesNotThrowAnyException();
+    }
+
+    /** Akka lets nobody join a cluster who has another downing provider than its members. */
+    @Test
+    void aServiceWithoutAReplicaStartsWithItsSettings() {
+        Config config =
+                ConfigFactory.parseString(
+                                """
+                                akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
+                                akka.cluster.seed-nodes = []
+                                """)
+                        .withFallback(settings(1))
+                        .withFallback(ConfigFactory.load());
+        assertThat(config.getString(DOWNING))
+                .isEqualTo(RingfenceConfig.load(settings(0)).getString(DOWNING));
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "ringfence", config);
+        try {
+            assertThatCode(() -> RingfenceClient.get(system)).doesNotThrowAnyException();
+        } finally {
+            system.terminate();
+            system.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    private static Config settings(int which) {
+        return ConfigFactory.parseString(blocks(API, "hocon").get(which));
+    }
+}

@@ -1,0 +1,2 @@
+/** Checks that the documents agree with the product. */
+package io.ringfence.style;

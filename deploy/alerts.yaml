@@ -1,0 +1,239 @@
+# Alert rules for Prometheus: name this file in rule_files. docs/operate/monitoring.md explains them.
+# After a change, run: promtool test rules alerts-test.yaml
+#
+# The labels cluster, namespace and job tell clusters apart, and group tells their groups apart. If your Prometheus
+# uses another label, add it wherever "cluster" appears.
+groups:
+  - name: ringfence-pages
+    rules:
+      # Dead nodes export nothing, so the rule starts from the groups of the last day. One rule covers dead and running
+      # nodes, because nodes that keep restarting would switch between two rules, and neither would fire.
+      - alert: RingfenceNoLeader
+        expr: |
+          group by (cluster, namespace, job, group) (last_over_time(ringfence_serving{state="serving"}[1d]))
+          unless group by (cluster, namespace, job, group) (ringfence_serving{state="serving"} == 1)
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: >-
+            No node serves the group {{ $labels.group }}. Start the nodes that are down, and run ./ringfence status
+            at one that runs.
+          manual: docs/operate/when-something-is-wrong.md#by-symptom
+
+      - alert: RingfenceNoMetrics
+        expr: absent_over_time(ringfence_serving[1d])
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: Prometheus knows no Ringfence group. Start the nodes, and check that Prometheus scrapes them.
+          manual: docs/operate/monitoring.md#alerts
+
+      # A new target may have reported the damage before its first scrape, which increase() does not see.
+      - alert: RingfenceReplicaDamaged
+        expr: |
+          group by (cluster, namespace, job, group, replica) (
+            ringfence_quarantined == 1
+            or increase(ringfence_critical_reports_total[10m]) > 0
+            or (ringfence_critical_reports_total > 0
+                unless last_over_time(ringfence_critical_reports_total[1d] offset 10m)))
+        labels: {severity: page}
+        annotations:
+          summary: >-
+            The replica {{ $labels.replica }} of {{ $labels.group }} is damaged, or its state differs. Read the cause
+            in ./ringfence status, and check its disk and its release.
+          manual: docs/operate/when-something-is-wrong.md#replicas-differ
+
+      # Without a "for", because writes already fail, and a full node stays full until its heap has clearly shrunk.
+      - alert: RingfenceHeapFull
+        expr: ringfence_heap_level >= 3
+        labels: {severity: page}
+        annotations:
+          summary: >-
+            The heap of {{ $labels.instance }} is full, so its groups reject new data. Delete data, or restart the
+            nodes one at a time with a larger heap.
+          manual: docs/operate/memory.md#what-a-full-group-accepts
+
+  - name: ringfence-tickets
+    rules:
+      - alert: RingfenceHeapFilling
+        expr: ringfence_heap_level >= 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The live heap of {{ $labels.instance }} has passed the warning mark. Delete data, or give the nodes a
+            larger heap before they are full.
+          manual: docs/operate/memory.md#the-live-heap
+
+      # The leader reports the replica, so this also fires when its target has vanished.
+      - alert: RingfenceReplicaDown
+        expr: max by (cluster, namespace, job, group, peer) (ringfence_peer_silence_seconds > 10)
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The replica {{ $labels.peer }} of {{ $labels.group }} does not respond, and one more loss may stop the
+            group. Start its node, or replace it.
+          manual: docs/operate/members.md#replace-a-dead-machine
+
+      - alert: RingfenceReplicaNotReady
+        expr: |
+          group by (cluster, namespace, job, group, replica) (
+            ringfence_serving{state="serving"} == 0
+            or ringfence_role{role=~"amnesiac|unfounded"} == 1)
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The replica {{ $labels.replica }} of {{ $labels.group }} runs, but does not serve or has no vote. Read the
+            cause at /health/ready of its node, and stop no other node.
+          manual: docs/operate/when-something-is-wrong.md#by-symptom
+
+      - alert: RingfenceReplicaHalted
+        expr: ringfence_commit_index > ringfence_applied_index and changes(ringfence_applied_index[5m]) == 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The replica {{ $labels.replica }} of {{ $labels.group }} applies no entries. Read the cause in its log
+            file, correct it, and restart the node.
+          manual: docs/operate/when-something-is-wrong.md#a-replica-has-halted
+
+      # The replica responds, but lacks entries that the leader had two minutes ago.
+      - alert: RingfenceReplicaBehind
+        expr: |
+          max by (cluster, namespace, job, group, peer) (
+            ringfence_lag_entries
+              > ignoring (peer) group_left () (ringfence_last_index - ringfence_last_index offset 2m)
+            and ringfence_peer_silence_seconds <= 10)
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The replica {{ $labels.peer }} of {{ $labels.group }} does not keep up. Check its disk, its CPU and its
+            network.
+          manual: docs/operate/when-something-is-wrong.md#by-symptom
+
+      - alert: RingfenceMembershipChangeStuck
+        expr: max by (cluster, namespace, job, group) (ringfence_voters_before > 0)
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            A membership change of {{ $labels.group }} does not complete. Start the old and the new voters that
+            ./ringfence members lists.
+          manual: docs/operate/members.md#good-to-know
+
+      - alert: RingfenceSnapshotFailing
+        expr: ringfence_snapshot_failing == 1
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The snapshots of {{ $labels.group }} fail on {{ $labels.replica }}, so its log grows in memory. Correct
+            the cause that ./ringfence status shows, and run ./ringfence snapshot.
+          manual: docs/operate/backup-and-recovery.md#a-snapshot-fails
+
+      # Ten times the default of ringfence.snapshots.every-entries.
+      - alert: RingfenceNoSnapshots
+        expr: |
+          ringfence_applied_index - ringfence_snapshot_index > 100000 and changes(ringfence_snapshot_index[30m]) == 0
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The replica {{ $labels.replica }} of {{ $labels.group }} takes no snapshots although writes continue. Run
+            ./ringfence snapshot, and check the settings ringfence.snapshots.
+          manual: docs/operate/backup-and-recovery.md#snapshots
+
+      # Other applications export these gauges too.
+      - alert: RingfenceDiskFilling
+        expr: disk_free_bytes / disk_total_bytes < 0.1 and on (cluster, namespace, job, instance) ringfence_serving
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.instance }} is over 90 % full. Enlarge it, or delete files outside the data
+            directory.
+          manual: docs/operate/when-something-is-wrong.md#by-symptom
+
+      - alert: RingfenceClockWrong
+        expr: max by (cluster, namespace, job, group, peer) (abs(ringfence_peer_clock_difference_seconds) > 2)
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The clock of {{ $labels.peer }} differs from the agreed time of {{ $labels.group }}. Repair NTP on that
+            machine.
+          manual: docs/use/time.md#checking-the-clocks
+
+      - alert: RingfenceTimeAhead
+        expr: max by (cluster, namespace, job, group) (ringfence_clock_ahead_seconds > 2)
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The replicated time of {{ $labels.group }} is ahead of the voters' clocks. Check NTP on all machines.
+          manual: docs/use/time.md#checking-the-clocks
+
+      # Every replica exports this age, but that of a lagging replica is out of date.
+      - alert: RingfenceOutboxBlocked
+        expr: |
+          max by (cluster, namespace, job, group, outbox) (
+            ringfence_outbox_age_seconds > 300 and ignoring (outbox, role) ringfence_role{role="leader"} == 1)
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The outbox {{ $labels.outbox }} of {{ $labels.group }} is blocked, and rejects commands once it is full.
+            Correct the cause that ./ringfence outbox list shows, or skip the event.
+          manual: docs/use/outbox.md#when-delivery-fails
+
+      - alert: RingfenceOutboxStopped
+        expr: max by (cluster, namespace, job, group, outbox) (ringfence_outbox_stopped == 1)
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The outbox {{ $labels.outbox }} of {{ $labels.group }} waits for an operator. Repair its read model, and
+            run ./ringfence outbox accept.
+          manual: docs/use/outbox.md#delivery-has-stopped
+
+      - alert: RingfenceDeadLetters
+        expr: |
+          max by (cluster, namespace, job, group, outbox) (
+            ringfence_outbox_dead_letters > 0 and ignoring (outbox, role) ringfence_role{role="leader"} == 1)
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The outbox {{ $labels.outbox }} of {{ $labels.group }} has given up events. Read them with ./ringfence
+            inspect dead-letters, and retry or drop them.
+          manual: docs/use/outbox.md#dead-letters
+
+      - alert: RingfenceOutboxCallStuck
+        expr: max by (cluster, namespace, job, group, outbox) (ringfence_outbox_call_age_seconds > 60)
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The handler of the outbox {{ $labels.outbox }} of {{ $labels.group }} does not return. Check what it
+            calls, and abandon the call with ./ringfence new-epoch.
+          manual: docs/use/outbox.md#a-call-does-not-return
+
+      - alert: RingfenceTaskOverdue
+        expr: ringfence_task_overdue_seconds > 60
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            A leader's task of {{ $labels.group }} has outlived its epoch on {{ $labels.replica }}. Find it with
+            ./ringfence status, and restart that node if it does not return.
+          manual: docs/use/outbox.md#other-work-on-the-leader
+
+      - alert: RingfenceTimersLate
+        expr: |
+          group by (cluster, namespace, job, group) (
+            increase(ringfence_timer_failures_total[10m]) > 0
+            or (ringfence_timers_overdue_seconds > 60 and ignoring (role) ringfence_role{role="leader"} == 1))
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Timers of {{ $labels.group }} fail or fire late. Read the cause in the leader's log file.
+          manual: docs/use/timers.md#guarantee

@@ -1,0 +1,31 @@
+package jobs;
+
+import io.ringfence.persistence.DataDirectory;
+import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.protocol.ReplicaId;
+import java.nio.file.Path;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+@SpringBootApplication
+public class Application {
+    public static void main(String[] arguments) {
+        SpringApplication.run(Application.class, arguments);
+    }
+
+    /** Starts an embedded database, unless {@code spring.datasource.url} names one. */
+    @Bean
+    @ConditionalOnExpression("environment['spring.datasource.url'] == null")
+    DataSource dataSource(@Value("${jobs.database:jobs-database}") String at) throws Exception {
+        var directory = DataDirectory.open(Path.of(at), "jobs", ReplicaId.of("sql"));
+        var server = EmbeddedPostgres.start(directory);
+        SpringApplication.getShutdownHandlers().add(server::stop);
+        var db = server.database();
+        return new DriverManagerDataSource(db.jdbcUrl(), db.user(), db.password());
+    }
+}

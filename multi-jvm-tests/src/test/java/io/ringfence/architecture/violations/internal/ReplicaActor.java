@@ -1,3 +1,0 @@
-package io.ringfence.architecture.violations.internal;
-
-public final class ReplicaActor {}

@@ -1,0 +1,254 @@
+package io.ringfence.multijvm.guides;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.http.Chromium;
+import io.ringfence.multijvm.guides.SpringNode.Response;
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.BuildsAhead;
+import io.ringfence.multijvm.harness.Ports;
+import io.ringfence.multijvm.harness.ProcessSet;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.persistence.Database;
+import io.ringfence.sample.OwnDatabase;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** {@code examples/spring-boot} as three fat jars, with one SQL database and a real tracer. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SpringExampleIT {
+    private static final Path PROJECT = Path.of("target", "spring-example").toAbsolutePath();
+    private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
+    private static final int JOBS = 60;
+    private static final Map<String, SpringNode> NODES = new ConcurrentHashMap<>();
+
+    private static boolean built;
+    private static JobsReceiver receiver;
+    private static OwnDatabase database;
+
+    @BuildsAhead.Build
+    static synchronized void build() throws IOException {
+        if (built) return;
+        TestCluster.delete(PROJECT);
+        SpringProject.write(PROJECT, "");
+        assertThat(new TutorialProject(PROJECT).build("mvn package"))
+                .contains("Tests run: 4, Failures: 0, Errors: 0");
+        built = true;
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        build();
+        receiver = new JobsReceiver();
+        database = new OwnDatabase(PROJECT.resolve("sql"));
+        Database sql = database.database();
+        int seed = Ports.free();
+        String command =
+                SpringProject.JAR
+                        + receiver.options()
+                        + " --ringfence.voters=r1,r2,r3 --ringfence.node.seeds=127.0.0.1:"
+                        + seed
+                        + (" '--spring.datasource.url=%s' '--spring.datasource.username=%s'"
+                                        + " '--spring.datasource.password=%s'")
+                                .formatted(sql.jdbcUrl(), sql.user(), sql.password())
+                        + " --spring.datasource.hikari.maximum-pool-size=2 --ringfence.replica=";
+        NODES.put("r1", new SpringNode(PROJECT, command + "r1", "r1", seed));
+        assertThat(NODES.get("r1").awaitReadiness(503)).contains("OUT_OF_SERVICE", "reason");
+        for (String id : List.of("r2", "r3")) {
+            NODES.put(id, new SpringNode(PROJECT, command + id, id, Ports.free()));
+        }
+        NODES.values()
+                .forEach(node -> assertThat(node.awaitReadiness(200)).contains("serving in epoch"));
+    }
+
+    @AfterAll
+    static void stop() {
+        NODES.values().forEach(SpringNode::close);
+        if (database != null) database.close();
+        ProcessSet.below(PROJECT).end();
+        if (receiver != null) receiver.close();
+    }
+
+    /** Waits for a node with that role. */
+    private static String nodeThatIs(String role) {
+        AtomicReference<String> found = new AtomicReference<>();
+        Await.until(
+                "a node is " + role,
+                TestCluster.FAILOVER,
+                () -> {
+                    NODES.forEach(
+                            (id, node) -> {
+                                if (node.request("GET /actuator/health/ringfence")
+                                        .body()
+                                        .contains("\"role\":\"" + role)) found.set(id);
+                            });
+                    return found.get() != null;
+                });
+        return found.get();
+    }
+
+    private static String finish(JsonNode job, String how) {
+        return "POST /jobs/%s/%s?token=%s&result=%<s&error=disk+full"
+                .formatted(job.path("id").asText(), how, job.path("token"));
+    }
+
+    @Test
+    @Order(1)
+    void inABrowserAnOperatorFindsTheEntryOfAFailedJobAndRetriesItsDeadLetter() throws Exception {
+        Optional<Path> program = Chromium.executable();
+        assumeThat(program).as("this test needs Chromium").isPresent();
+        SpringNode node = NODES.get(nodeThatIs("follower"));
+        receiver.answer("invoice-17", 404);
+        node.done("PUT /jobs/invoice-17?payload=render");
+        for (int i = 0; i < 3; i++) {
+            node.done(finish(node.done("POST /claims?worker=worker-" + i), "fail"));
+        }
+
+        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+            browser.setViewport(1_200, 800, "light");
+            browser.open(node.page());
+            browser.await("document.body?.innerText.includes('has 1 dead letter')");
+            browser.eval("document.querySelector('#search-text').value = 'invoice-17 failed'");
+            browser.eval("document.querySelector('#search').requestSubmit()");
+            browser.await("document.querySelector('#inspected').innerText.startsWith('Found 3 ')");
+            assertThat(browser.eval("document.querySelector('#items tbody tr').textContent"))
+                    .containsSubsequence("Fail", "Finished", "FAILED", "disk full");
+            Files.write(PROJECT.resolve("entries.png"), browser.screenshot("#inspector"));
+
+            browser.eval(
+                    "[...document.querySelectorAll('#views button')].find(b => b.innerText == 'Dead"
+                            + " letters of webhook').click()");
+            browser.await("document.querySelector('#items').innerText.includes('404')");
+            Files.write(PROJECT.resolve("dead-letters.png"), browser.screenshot("#inspector"));
+            receiver.answer("invoice-17", 204);
+            browser.eval("document.querySelector('#items [aria-label^=Retry]').click()");
+            browser.await("document.querySelector('#inspected').innerText.startsWith('Retried')");
+        }
+
+        Await.until(
+                "the webhook is called",
+                TestCluster.FAILOVER,
+                () -> receiver.received().contains("invoice-17"));
+    }
+
+    @Test
+    @Order(2)
+    void aKilledLeaderLosesNoJobAndNoTrace() throws Exception {
+        String leader = nodeThatIs("leader");
+        String follower = nodeThatIs("follower");
+        SpringNode other = NODES.get(follower);
+        receiver.answer("traced", 0);
+        other.done("PUT /jobs/traced");
+        other.done(
+                finish(other.done("POST /claims?worker=w"), "complete"),
+                "traceparent: 00-" + TRACE + "-00f067aa0ba902b7-01");
+        awaitSpans(
+                "submit Complete on " + follower,
+                "decide Complete on " + leader,
+                "commit on " + leader);
+        List<String> jobs = IntStream.range(0, JOBS).mapToObj(i -> "job-" + i).toList();
+        jobs.forEach(job -> other.done("PUT /jobs/" + job));
+
+        Set<String> completions = ConcurrentHashMap.newKeySet();
+        ExecutorService workers = Executors.newCachedThreadPool();
+        try {
+            NODES.values().forEach(node -> workers.execute(() -> work(node, other, completions)));
+            Await.until(
+                    "some jobs are completed", TestCluster.FAILOVER, () -> completions.size() >= 5);
+            NODES.remove(leader).close();
+            assertThat(completions).as("the kill is amid the work").hasSizeLessThan(JOBS);
+            receiver.answer("traced", 204);
+            Await.until(
+                    "each job is finished",
+                    TestCluster.FORMING,
+                    () ->
+                            receiver.received().containsAll(jobs)
+                                    && finished(other).size() >= JOBS
+                                    && completions.size() >= JOBS,
+                    () -> completions + "\n" + finished(other));
+        } finally {
+            workers.shutdownNow();
+            assertThat(workers.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+        }
+
+        assertThat(completions)
+                .map(each -> each.split(" ", -1)[0])
+                .containsExactlyInAnyOrderElementsOf(jobs);
+        assertThat(finished(other)).containsExactlyInAnyOrderElementsOf(completions);
+        awaitSpans("deliver webhook on " + nodeThatIs("leader"));
+        Report.line("the spans of one trace: %s", receiver.spans(TRACE));
+    }
+
+    /** Adds "JOB TOKEN" for each completion. One without an answer is repeated on another node. */
+    private static void work(SpringNode node, SpringNode other, Set<String> completions) {
+        while (!Thread.currentThread().isInterrupted()) {
+            Response claim = node.request("POST /claims?worker=w&seconds=15");
+            if (claim.status() == 0) return;
+            if (claim.status() != 200) {
+                LockSupport.parkNanos(100_000_000);
+                continue;
+            }
+            JsonNode job = claim.json();
+            int status = node.request(finish(job, "complete")).status();
+            while (status != 200 && status != 409 && !Thread.currentThread().isInterrupted()) {
+                status = other.request(finish(job, "complete")).status();
+            }
+            if (status == 200) completions.add(job.path("id").asText() + " " + job.path("token"));
+        }
+    }
+
+    private static List<String> finished(SpringNode node) {
+        List<String> rows = new ArrayList<>();
+        node.done("GET /finished")
+                .forEach(
+                        row ->
+                                rows.add(
+                                        row.path("id").asText()
+                                                + " "
+                                                + row.path("outcome").asText()));
+        return rows.stream().filter(row -> row.startsWith("job-")).toList();
+    }
+
+    private static void awaitSpans(String... spans) {
+        Await.until(
+                "the trace has " + List.of(spans),
+                TestCluster.FAILOVER,
+                () -> receiver.spans(TRACE).containsAll(List.of(spans)),
+                () -> receiver.spans(TRACE).toString());
+    }
+
+    @Test
+    @Order(3)
+    void aRequestInFlightIsAnsweredDuringTheShutdown() throws IOException {
+        String id = nodeThatIs("follower");
+        Path running = PROJECT.resolve("ringfence-data/" + id + "/postgres/postmaster.pid");
+        NODES.get(id).done("PUT /jobs/last");
+        assertThat(running).exists();
+
+        assertThat(NODES.get(id).claimDuringShutdown()).contains("HTTP/1.1 200", "\"id\":\"last\"");
+
+        assertThat(running).doesNotExist();
+    }
+}

@@ -1,0 +1,69 @@
+package io.ringfence.multijvm.machines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeClient;
+import io.ringfence.multijvm.harness.TestCluster;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+/** The requests that the shop's nodes take, and the checks of their states. */
+public record Shops(TestCluster cluster) {
+    private static final Duration WITHIN = Duration.ofSeconds(30);
+
+    public Answer<JsonNode> submit(String replica, String command, String... headers) {
+        return ask(replica, "/submit", command, headers);
+    }
+
+    public Answer<JsonNode> ask(String replica, String path, String body, String... headers) {
+        return post(cluster.node(replica).client().within(WITHIN), path, body, headers);
+    }
+
+    static Answer<JsonNode> post(NodeClient client, String path, String body, String... headers) {
+        return client.raw("POST", path, body.getBytes(StandardCharsets.UTF_8), headers);
+    }
+
+    /** The whole status of the node's own replica, as text; empty without a response. */
+    public String status(String replica) {
+        return cluster.node(replica).get("/v1/status").path("all").asText();
+    }
+
+    /** Waits until all replicas have caught up, and returns their common reply to the query. */
+    public JsonNode awaitEqual(String query) {
+        cluster.awaitConverged(TestCluster.FORMING);
+        List<JsonNode> replies =
+                cluster.nodes().stream()
+                        .map(node -> ask(node.replica(), "/own", query).done().get("reply"))
+                        .toList();
+        assertThat(replies).containsOnly(replies.get(0));
+        return replies.get(0);
+    }
+
+    /** Waits until all replicas have caught up, and returns their common orders. */
+    public JsonNode awaitEqual() {
+        return awaitEqual("{\"ListOrders\":{}}").at("/Orders/orders");
+    }
+
+    /** Sends an order with the field that is new in the second release, which replies with it. */
+    void orderForAnn(String replica) {
+        JsonNode reply = submit(replica, ShopLoad.reserve("named", 1, "Ann")).done();
+        assertThat(reply.at("/reply/Total/customer").asText()).isEqualTo("Ann");
+    }
+
+    /** The node reports that it cannot read the log, and the group serves without its state. */
+    void verifyThatTheEarlierReleaseWaits(String replica) {
+        cluster.await(
+                replica + " says what it needs",
+                () -> status(replica).contains("needs a later release"));
+        cluster.await(
+                replica + " knows the leader",
+                () -> cluster.node(replica).view().filter(v -> v.servingEpoch() > 0).isPresent());
+        for (Node node : cluster.nodes()) {
+            submit(node.replica(), ShopLoad.reserve("meanwhile at " + node.replica(), 1)).done();
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/** The rules of the house: what every source file of every module keeps to. */
-package io.ringfence.style;

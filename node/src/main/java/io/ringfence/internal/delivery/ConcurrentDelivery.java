@@ -1,0 +1,286 @@
+package io.ringfence.internal.delivery;
+
+import io.ringfence.LeaderTask.Leadership;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.internal.delivery.Deliveries.Delivery;
+import io.ringfence.outbox.DeliveryPolicy;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.persistence.codec.EffectsCodec;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.Acknowledgement.Kind;
+import io.ringfence.protocol.effects.DeadLetter;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.effects.OutboxQueue;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers an outbox by its {@link DeliveryPolicy}, for one epoch (ADR 0065). The thread that calls
+ * {@link #run} makes all decisions; other threads call the handler, and post their results.
+ *
+ * <p>A key is free only once the acknowledgement of its event is committed. Otherwise the next
+ * leader could repeat an event after its successor, and not repeat the successor.
+ */
+final class ConcurrentDelivery<E, C> {
+    private static final Logger LOG = LoggerFactory.getLogger(ConcurrentDelivery.class);
+
+    /** Limits the calls that the next leader repeats if this one can no longer commit. */
+    private static final int UNCOMMITTED_MAX = 256;
+
+    private static final Duration IDLE = Duration.ofMinutes(1);
+    private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Shared by the events whose key function throws. */
+    private static final Object UNKNOWN_KEY = new Object();
+
+    private final HandlerCodec<E, C> codec;
+    private final Outbox.Each<E, C> outbox;
+    private final DeliveryPolicy<? super E> policy;
+    private final Requester<C, ?> requester;
+    private final GroupEffects effects;
+    private final ThreadPoolExecutor callers;
+    private final ThreadLocal<HandlerCalls> calls;
+    private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
+    private final Deliveries deliveries = new Deliveries();
+    private final long startNanos = System.nanoTime();
+    private EventId added = EventId.ZERO;
+    private int calling;
+    private int uncommitted;
+    private long loggedNanos = -LOG_EVERY_NANOS;
+
+    @SuppressWarnings("ThreadLocalUsage") // its threads belong to this instance
+    ConcurrentDelivery(
+            HandlerCodec<E, C> codec,
+            Outbox.Each<E, C> outbox,
+            Requester<C, ?> requester,
+            DeliverySettings settings) {
+        this.codec = codec;
+        this.outbox = outbox;
+        this.policy = outbox.handler().policy().orElseThrow();
+        this.requester = requester;
+        this.effects = codec.shared().decisions().effects();
+        this.calls =
+                ThreadLocal.withInitial(
+                        () -> new HandlerCalls(group(), outbox.name(), effects, settings));
+        int threads = policy.concurrency();
+        this.callers =
+                new ThreadPoolExecutor(
+                        threads,
+                        threads,
+                        IDLE.toMillis(),
+                        TimeUnit.MILLISECONDS,
+                        new LinkedBlockingQueue<>(),
+                        this::caller);
+        callers.allowCoreThreadTimeOut(true);
+    }
+
+    private Thread caller(Runnable work) {
+        Runnable closing =
+                () -> {
+                    try {
+                        work.run();
+                    } finally {
+                        calls.get().close();
+                    }
+                };
+        Thread thread =
+                new Thread(
+                        closing, "ringfence-" + group() + "-outbox-" + outbox.name() + "-caller");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    void run(Leadership leadership) throws InterruptedException {
+        try {
+            while (leadership.isActive()) step();
+        } finally {
+            callers.shutdownNow();
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an unchanged outbox is the same object
+    private void step() throws InterruptedException {
+        for (Runnable result = results.poll(); result != null; result = results.poll()) {
+            result.run();
+        }
+        OutboxQueue queue = queue();
+        for (OutboxEvent each : queue.eventsAfter(added)) {
+            deliveries.add(each, keyOf(each));
+            added = each.id();
+        }
+        deliveries.removeBefore(queue.oldest().map(OutboxEvent::id));
+        if (!deliveries.isFailing()) effects.succeeded(outbox.name());
+        while (hasRoom()) {
+            Optional<Delivery> next = deliveries.take(nowNanos());
+            if (next.isEmpty()) break;
+            attempt(next.get());
+        }
+        long waitNanos = hasRoom() ? deliveries.nextDueNanos() - nowNanos() : Long.MAX_VALUE;
+        effects.await(
+                () -> !results.isEmpty() || queue() != queue,
+                Duration.ofNanos(Math.min(waitNanos, IDLE.toNanos())));
+    }
+
+    private boolean hasRoom() {
+        return calling < policy.concurrency() && uncommitted < UNCOMMITTED_MAX;
+    }
+
+    /** An exception is thrown again in the attempt, where it counts and is reported. */
+    private Object keyOf(OutboxEvent event) {
+        try {
+            return policy.keyOf(codec.decode(event));
+        } catch (Throwable e) {
+            return UNKNOWN_KEY;
+        }
+    }
+
+    private void attempt(Delivery delivery) {
+        if (!queue().contains(delivery.id())) {
+            deliveries.remove(delivery);
+        } else if (delivery.acknowledgement.isPresent()) {
+            send(delivery);
+        } else {
+            calling++;
+            callers.execute(() -> call(delivery));
+        }
+    }
+
+    /** On a caller's thread. */
+    private void call(Delivery delivery) {
+        Runnable result;
+        try {
+            Optional<Payload> command =
+                    calls.get()
+                            .call(
+                                    "event " + delivery.id(),
+                                    () -> handle(delivery.event),
+                                    () -> queue().contains(delivery.id()));
+            result =
+                    () ->
+                            acknowledge(
+                                    delivery,
+                                    Acknowledgement.of(Kind.ONE, outbox.name(), delivery.id()),
+                                    command);
+        } catch (ExecutionException e) {
+            result = () -> failed(delivery, e.getCause(), FailureText.withClass(e.getCause()));
+        } catch (HandlerCalls.Unwanted e) {
+            result = () -> deliveries.remove(delivery);
+        } catch (InterruptedException e) {
+            // The epoch has ended.
+            Thread.currentThread().interrupt();
+            return;
+        }
+        post(() -> calling--);
+        post(result);
+    }
+
+    private Optional<Payload> handle(OutboxEvent event) throws Exception {
+        var unused = policy.keyOf(codec.decode(event));
+        return codec.handle(outbox, event);
+    }
+
+    private void post(Runnable result) {
+        results.add(result);
+        effects.wake();
+    }
+
+    private void acknowledge(Delivery delivery, Acknowledgement what, Optional<Payload> command) {
+        delivery.acknowledgement = Optional.of(EffectsCodec.encode(what, command));
+        send(delivery);
+    }
+
+    private void send(Delivery delivery) {
+        uncommitted++;
+        requester
+                .requestRaw(
+                        ClientRequest.Kind.ACKNOWLEDGE,
+                        delivery.acknowledgement.orElseThrow(),
+                        OutboxDelivery.ACKNOWLEDGE_TIMEOUT)
+                .thenAccept(outcome -> post(() -> sent(delivery, outcome)));
+    }
+
+    /**
+     * After any other outcome than {@code Done} the acknowledgement is repeated, and not the call.
+     */
+    private void sent(Delivery delivery, Outcome<Payload> outcome) {
+        uncommitted--;
+        Rejection rejection = outcome instanceof Outcome.Rejected<Payload> o ? o.rejection() : null;
+        if (outcome instanceof Outcome.Done<Payload>) {
+            deliveries.remove(delivery);
+        } else if (rejection instanceof Rejection.Failed) {
+            failed(delivery, null, "the handler's command was rejected: " + rejection.reason());
+        } else if (rejection instanceof Rejection.Overloaded overloaded && overloaded.full()) {
+            // No fault of the event, so it uses up no attempt.
+            pause(delivery, Duration.ofMillis(overloaded.retryAfterMillis()));
+        } else {
+            pause(delivery, Backoff.after(1));
+        }
+    }
+
+    /** {@code thrown} is null if the handler has returned. */
+    private void failed(Delivery delivery, Throwable thrown, String error) {
+        deliveries.countFailure(delivery);
+        effects.failed(outbox.name(), delivery.failures, "event " + delivery.id() + ": " + error);
+        Optional<Duration> pause = policy.pauseAfter(delivery.failures, thrown);
+        String line = error.replaceAll("[\\p{Cc}\\v]", " ");
+        if (pause.isEmpty()) {
+            LOG.warn(
+                    "the outbox {} of group {} gives up event {} after attempt {}, and keeps it as"
+                            + " a dead letter: {}",
+                    outbox.name(),
+                    group(),
+                    delivery.event.firstId(),
+                    delivery.failures,
+                    line);
+            DeadLetter.Cause cause = new DeadLetter.Cause(delivery.failures, error);
+            acknowledge(
+                    delivery,
+                    Acknowledgement.dead(outbox.name(), delivery.id(), cause),
+                    Optional.empty());
+            return;
+        }
+        pause(delivery, pause.get());
+        if (nowNanos() - loggedNanos < LOG_EVERY_NANOS) return;
+        loggedNanos = nowNanos();
+        LOG.warn(
+                "the outbox {} of group {} tries event {} again in {} ms (logged at most once in 10"
+                        + " s): {}",
+                outbox.name(),
+                group(),
+                delivery.id(),
+                pause.get().toMillis(),
+                line,
+                thrown);
+    }
+
+    private void pause(Delivery delivery, Duration pause) {
+        deliveries.pause(delivery, nowNanos() + pause.toNanos());
+    }
+
+    private OutboxQueue queue() {
+        return effects.pending().outbox(outbox.name());
+    }
+
+    private String group() {
+        return codec.shared().group();
+    }
+
+    private long nowNanos() {
+        return System.nanoTime() - startNanos;
+    }
+}

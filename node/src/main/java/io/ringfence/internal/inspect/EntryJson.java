@@ -1,0 +1,159 @@
+package io.ringfence.internal.inspect;
+
+import static io.ringfence.internal.inspect.ValueJson.JSON;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.api.Codec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.values.ValueText;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.DeadLetter;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.LogLines;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Shows entries and the events of outboxes, with the state machine's values decoded. */
+record EntryJson(StateMachine<?, ?, ?> machine) {
+    /** {@code format} is the active data format. */
+    Page.Item of(Entry entry, int format) {
+        ObjectNode json =
+                JSON.objectNode()
+                        .put("id", entry.id().toString())
+                        .put("time", time(entry.stampMillis()));
+        ValueJson values = new ValueJson();
+        Codec<?, ?> codec = MachineFormats.in(format, machine.codec());
+        List<Payload> encoded = List.of();
+        if (entry.content() instanceof Content.Command c) {
+            json.put("kind", "command");
+            json.set(
+                    "command",
+                    values.decoded(
+                            c.payload(),
+                            bytes -> {
+                                Object command = codec.decodeCommand(bytes);
+                                json.put("commandType", ValueText.typeOf(command));
+                                return command;
+                            }));
+            encoded = List.of(c.payload());
+        } else if (entry.content() instanceof Content.Decided c) {
+            json.put("kind", kind(c.effects()));
+            if (!c.commandType().isEmpty()) json.put("commandType", c.commandType());
+            if (c.reply().size() > 0) {
+                json.set("reply", new ValueJson().decoded(c.reply(), codec::decodeReply));
+            }
+            c.refusal().ifPresent(why -> json.put("rejection", why));
+            addEvents(json.putArray("events"), c.events(), format, values);
+            addEffects(json, c.effects());
+            encoded = Stream.concat(c.events().stream(), Stream.of(c.reply())).toList();
+        } else {
+            json.put("kind", "internal").set("content", values.text(LogLines.entry(entry)));
+        }
+        return new Page.Item(with(json, entry.metadata()), encoded);
+    }
+
+    private static String kind(EntryEffects effects) {
+        if (effects.acknowledged().isPresent()) return "acknowledgement";
+        return effects.fired().isPresent() ? "timer" : "decision";
+    }
+
+    private void addEvents(ArrayNode json, List<Payload> events, int format, ValueJson values) {
+        for (Payload each : events) {
+            if (values.isFull()) {
+                json.add("… " + (events.size() - json.size()) + " more");
+                return;
+            }
+            json.add(event(each, format, values));
+        }
+    }
+
+    private JsonNode event(Payload event, int format, ValueJson values) {
+        return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                ? values.decoded(event, sourced.in(format).events()::decode)
+                : values.of(event);
+    }
+
+    private static void addEffects(ObjectNode json, EntryEffects effects) {
+        ValueJson values = new ValueJson();
+        effects.fired().ifPresent(key -> json.put("timer", key));
+        if (!effects.scheduled().isEmpty()) {
+            Map<String, String> times = new LinkedHashMap<>();
+            effects.scheduled().forEach(timer -> times.put(timer.key(), time(timer.atMillis())));
+            json.set("scheduled", values.of(times));
+        }
+        if (!effects.cancelled().isEmpty()) json.set("cancelled", values.of(effects.cancelled()));
+        if (!effects.outboxes().isEmpty()) json.set("published", values.of(effects.outboxes()));
+        effects.acknowledged()
+                .ifPresent(
+                        a -> {
+                            ObjectNode what =
+                                    json.putObject("acknowledged")
+                                            .put("outbox", a.outbox())
+                                            .put(
+                                                    "kind",
+                                                    a.kind()
+                                                            .name()
+                                                            .toLowerCase(Locale.ROOT)
+                                                            .replace('_', '-'));
+                            boolean whole = a.upTo().equals(EventId.endOf(a.upTo().entry()));
+                            what.put("event", (whole ? a.upTo().entry() : a.upTo()).toString());
+                            if (a.kind() == Acknowledgement.Kind.DEAD) {
+                                what.put("error", a.cause().error());
+                            }
+                        });
+    }
+
+    Page.Item of(OutboxEvent event) {
+        String origin = event.originText();
+        ObjectNode json =
+                JSON.objectNode()
+                        .put("id", event.id().toString())
+                        .put("time", time(event.firstStampMillis()))
+                        .put("key", event.firstId() + (origin.isEmpty() ? "" : "-" + origin));
+        json.set("event", event(event.event(), DataFormat.CURRENT, new ValueJson()));
+        return new Page.Item(with(json, event.metadata()), List.of(event.event()));
+    }
+
+    Page.Item of(DeadLetter letter) {
+        Page.Item item = of(letter.event());
+        item.json()
+                .put("givenUp", time(letter.stampMillis()))
+                .put("attempts", letter.cause().attempts())
+                .put("error", letter.cause().error());
+        return item;
+    }
+
+    static Page.Item of(ScheduledTimer timer) {
+        return new Page.Item(
+                JSON.objectNode()
+                        .put("key", timer.key())
+                        .put("time", time(timer.atMillis()))
+                        .put("failures", timer.failures()),
+                List.of());
+    }
+
+    private static ObjectNode with(ObjectNode json, Metadata metadata) {
+        if (!metadata.isEmpty()) metadata.values().forEach(json.putObject("metadata")::put);
+        return json;
+    }
+
+    private static String time(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+}

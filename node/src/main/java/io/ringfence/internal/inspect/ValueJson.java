@@ -1,0 +1,144 @@
+package io.ringfence.internal.inspect;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.values.ValueText;
+import io.ringfence.protocol.Payload;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Shows values of any type and size as JSON of a bounded size, whatever their codec is. What is
+ * left out is marked by "…". One instance shows one item, whose values share its limit.
+ */
+final class ValueJson {
+    static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+    private static final String CUT = "…";
+    private static final int ITEM_CHARS_MAX = 16_384;
+    private static final int TEXT_CHARS_MAX = 2_000;
+    private static final int CHILDREN_MAX = 50;
+    private static final int DEPTH_MAX = 12;
+
+    /** What a value counts beside its text. */
+    private static final int VALUE_CHARS = 16;
+
+    private int charsLeft = ITEM_CHARS_MAX;
+
+    JsonNode of(Object value) {
+        return of(value, 0);
+    }
+
+    private JsonNode of(Object value, int depth) {
+        charsLeft -= VALUE_CHARS;
+        if (value instanceof Optional<?> optional) return of(optional.orElse(null), depth);
+        Optional<Children> children = Children.of(value);
+        if (children.isEmpty()) return simple(value);
+        if (depth == DEPTH_MAX) return JSON.textNode(CUT);
+        JsonNode json = container(children.get(), depth + 1);
+        // As in the default JSON.
+        return isPermitted(value.getClass())
+                ? JSON.objectNode().set(ValueText.typeOf(value), json)
+                : json;
+    }
+
+    private static boolean isPermitted(Class<?> type) {
+        if (type.getName().startsWith("java.")) return false;
+        return Stream.concat(Stream.of(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                .anyMatch(Class::isSealed);
+    }
+
+    private JsonNode container(Children children, int depth) {
+        ObjectNode object = JSON.objectNode();
+        ArrayNode array = JSON.arrayNode();
+        Iterator<Children.Child> rest = children.all().iterator();
+        int shown = 0;
+        for (; rest.hasNext() && shown < CHILDREN_MAX && charsLeft > 0; shown++) {
+            Children.Child child = rest.next();
+            if (children.named()) object.set(key(child.key(), depth), of(child.value(), depth));
+            else array.add(of(child.value(), depth));
+        }
+        if (!rest.hasNext()) return children.named() ? object : array;
+        String more = children.size() < 0 ? "more" : (children.size() - shown) + " more";
+        return children.named() ? object.put(CUT, more) : array.add(CUT + " " + more);
+    }
+
+    /** The key of a map or the name of a field, as text. */
+    String key(Object key) {
+        return key(key, 0);
+    }
+
+    private String key(Object key, int depth) {
+        JsonNode json = of(key, depth);
+        return json.isValueNode() ? json.asText() : json.toString();
+    }
+
+    private JsonNode simple(Object value) {
+        if (value == null) return JSON.nullNode();
+        if (value instanceof Boolean b) return JSON.booleanNode(b);
+        if (value instanceof Long
+                || value instanceof Integer
+                || value instanceof Short
+                || value instanceof Byte) return JSON.numberNode(((Number) value).longValue());
+        if (value instanceof Double d) return JSON.numberNode(d);
+        if (value instanceof Float f) return JSON.numberNode(f);
+        if (value instanceof BigDecimal n && n.precision() < TEXT_CHARS_MAX / VALUE_CHARS) {
+            return JSON.numberNode(n);
+        }
+        if (value instanceof BigInteger n && n.bitLength() < Long.SIZE) return JSON.numberNode(n);
+        if (value instanceof Payload payload) return bytes(payload.buffer());
+        if (value instanceof byte[] bytes) return bytes(ByteBuffer.wrap(bytes));
+        return text(value instanceof Enum<?> constant ? constant.name() : value.toString());
+    }
+
+    /** As text if they are UTF-8, and otherwise in hexadecimal. */
+    private JsonNode bytes(ByteBuffer all) {
+        int size = all.remaining();
+        byte[] start = new byte[Math.min(size, TEXT_CHARS_MAX / 2 - VALUE_CHARS)];
+        all.get(start);
+        String text = new String(start, StandardCharsets.UTF_8);
+        int invalid = text.indexOf('\uFFFD');
+        boolean cut = start.length < size;
+        // The cut may have split the last character.
+        if (invalid >= 0 && !(cut && invalid == text.length() - 1)) {
+            text = "0x" + HexFormat.of().formatHex(start);
+        }
+        return text(cut ? text + CUT + " " + size + " bytes" : text);
+    }
+
+    JsonNode text(String text) {
+        int end = Math.min(text.length(), TEXT_CHARS_MAX);
+        if (end < text.length() && Character.isHighSurrogate(text.charAt(end - 1))) end--;
+        charsLeft -= end;
+        return JSON.textNode(
+                end == text.length()
+                        ? text
+                        : text.substring(0, end) + CUT + " " + text.length() + " characters");
+    }
+
+    /** A value that cannot be decoded is shown with its bytes. */
+    JsonNode decoded(Payload encoded, Function<byte[], Object> decode) {
+        Object value;
+        try {
+            value = decode.apply(encoded.toByteArray());
+        } catch (RuntimeException e) {
+            ObjectNode json = JSON.objectNode().put("undecodable", FailureText.withClass(e));
+            return json.set("bytes", of(encoded));
+        }
+        return of(value);
+    }
+
+    boolean isFull() {
+        return charsLeft <= 0;
+    }
+}

@@ -1,3 +1,0 @@
-package io.ringfence.architecture.violations.cluster;
-
-public final class Cluster {}

@@ -1,3 +1,0 @@
-package io.ringfence.architecture.violations.protocol;
-
-public record ReplicaState(long term) {}

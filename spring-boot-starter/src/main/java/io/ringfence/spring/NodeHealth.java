@@ -1,0 +1,75 @@
+package io.ringfence.spring;
+
+import io.ringfence.HostedGroup;
+import io.ringfence.Readiness;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaRole;
+import io.ringfence.ReplicaStatus;
+import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.ServingState;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The health of a node, in the terms of Spring Boot 3 and 4, whose types for it differ.
+ *
+ * @param status {@code UP}; {@code OUT_OF_SERVICE} while the node is not ready; {@code DOWN} if a
+ *     replica has failed
+ */
+record NodeHealth(String status, Map<String, Object> details) {
+    private static final int STATUS_SECONDS = 2;
+
+    /** Blocks for five seconds at most. */
+    static NodeHealth of(ReplicaHost<?, ?> host) {
+        CompletableFuture<Readiness> readiness = host.readiness().toCompletableFuture();
+        Map<String, CompletableFuture<Map<String, Object>>> asked = new LinkedHashMap<>();
+        host.groups().forEach(group -> asked.put(group.name(), details(group)));
+        Map<String, Object> groups = new LinkedHashMap<>();
+        asked.forEach((name, details) -> groups.put(name, details.join()));
+        boolean failed =
+                host.groups().stream()
+                        .anyMatch(group -> group.serving() instanceof ServingState.Poisoned);
+        Readiness now = readiness.join();
+        String status = failed ? "DOWN" : now.ready() ? "UP" : "OUT_OF_SERVICE";
+        return new NodeHealth(
+                status, new TreeMap<>(Map.of("reason", now.reason(), "groups", groups)));
+    }
+
+    private static CompletableFuture<Map<String, Object>> details(HostedGroup<?, ?> group) {
+        Map<String, Object> unknown = Map.of("role", ReplicaRole.UNKNOWN.label());
+        return group.current()
+                .map(handle -> handle.status().thenApply(NodeHealth::details).toCompletableFuture())
+                .orElse(CompletableFuture.completedFuture(unknown))
+                .exceptionally(stopping -> unknown)
+                .completeOnTimeout(unknown, STATUS_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static Map<String, Object> details(ReplicaStatus status) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("replica", status.replica());
+        details.put("role", status.role());
+        details.put("term", status.term());
+        details.put("appliedIndex", status.appliedIndex());
+        status.effects()
+                .ifPresent(
+                        effects -> {
+                            details.put("timers", effects.timers());
+                            Map<String, Object> outboxes = new LinkedHashMap<>();
+                            for (OutboxStatus each : effects.outboxes()) {
+                                outboxes.put(
+                                        each.name(),
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        "events",
+                                                        each.events(),
+                                                        "deadLetters",
+                                                        each.deadLetters())));
+                            }
+                            details.put("outboxes", outboxes);
+                        });
+        return details;
+    }
+}

@@ -1,0 +1,160 @@
+package io.ringfence.spring;
+
+import com.typesafe.config.ConfigException;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.ringfence.Group;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.api.EventSourced;
+import io.ringfence.api.StateMachine;
+import io.ringfence.http.HttpException;
+import io.ringfence.http.HttpListening;
+import io.ringfence.http.OperatorHttp;
+import io.ringfence.persistence.StartupException;
+import java.io.IOException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+
+/**
+ * Runs a replica for each bean of {@link EventSourced} or {@link StateMachine}, in a group that has
+ * the bean's name. It defines these beans:
+ *
+ * <ul>
+ *   <li>a {@code HostedGroup} for each state machine, with the types of its commands and replies;
+ *   <li>the {@link ReplicaHost}, and an {@link OperatorHttp} with the status page;
+ *   <li>the health indicator {@code ringfence}, if the application has the actuator.
+ * </ul>
+ *
+ * <p>Each bean of {@code Outbox} is the handler of that outbox. The settings come from the
+ * properties {@code ringfence.*} and {@code akka.*}. An application with a {@code ReplicaHost} bean
+ * of its own gets none of this.
+ */
+@AutoConfiguration
+public final class RingfenceAutoConfiguration {
+    static final String HOST = "ringfenceHost";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RingfenceAutoConfiguration.class);
+
+    RingfenceAutoConfiguration() {}
+
+    @Bean
+    SmartInitializingSingleton ringfenceUnusedSettings(
+            ConfigurableListableBeanFactory beans, Environment environment) {
+        return () -> {
+            if (beans.getBeanNamesForType(StarterNode.class).length == 0) {
+                new SpringSettings(environment).requireNone();
+            }
+        };
+    }
+
+    static final class OnMachine extends AnyNestedCondition {
+        OnMachine() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnBean(EventSourced.class)
+        interface OfEvents {}
+
+        @ConditionalOnBean(StateMachine.class)
+        interface OfCommands {}
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @Conditional(OnMachine.class)
+    @ConditionalOnMissingBean(ReplicaHost.class)
+    @Import({Boot3Health.class, Boot4Health.class})
+    static final class Replica {
+        @Bean
+        static BeanFactoryPostProcessor ringfenceClients() {
+            return beans -> new MachineBeans(beans).defineClients();
+        }
+
+        @Bean
+        StarterNode ringfenceNode(Environment environment) throws IOException {
+            return new StarterNode(new SpringSettings(environment).read());
+        }
+
+        @Bean(HOST)
+        ReplicaHost<?, ?> ringfenceHost(
+                StarterNode node,
+                ConfigurableListableBeanFactory beans,
+                ObjectProvider<MeterRegistry> metrics,
+                ObjectProvider<ObservationRegistry> observations,
+                ObjectProvider<ReplicaSetupCustomizer> customizers)
+                throws InterruptedException {
+            // The status page reads a registry of its own, which is the only one at the top level.
+            CompositeMeterRegistry both =
+                    new CompositeMeterRegistry()
+                            .add(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+            metrics.ifUnique(given -> both.add(new CompositeMeterRegistry().add(given)));
+            try {
+                ReplicaSetup<?, ?> setup =
+                        setup(node, new MachineBeans(beans))
+                                .withMetrics(both)
+                                .withObservations(
+                                        observations.getIfUnique(() -> ObservationRegistry.NOOP));
+                for (ReplicaSetupCustomizer each : customizers.orderedStream().toList()) {
+                    setup = each.customize(setup);
+                }
+                return setup.start();
+            } catch (IllegalArgumentException | ConfigException e) {
+                throw new StartupException(e.getMessage(), e);
+            }
+        }
+
+        private static ReplicaSetup<?, ?> setup(StarterNode node, MachineBeans machines) {
+            ReplicaSetup<?, ?> setup = null;
+            for (String name : machines.names()) {
+                Group<?, ?, ?> group = machines.group(name).withVoters(node.voters());
+                setup = setup == null ? node.setup(group) : setup.withGroup(group);
+            }
+            return setup;
+        }
+
+        /** Null, which is no bean, if the server is turned off. */
+        @Bean
+        OperatorHttp ringfenceHttp(StarterNode node, ReplicaHost<?, ?> host) {
+            Optional<HttpListening> listening =
+                    node.listening(
+                            host.system()
+                                    .settings()
+                                    .config()
+                                    .getDuration("ringfence.http.tls-reload"));
+            if (listening.isEmpty()) return null;
+            try {
+                OperatorHttp http = OperatorHttp.start(host, listening.get());
+                LOG.info("the status page is at {}/", http.urlAt(listening.get().host()));
+                return http;
+            } catch (HttpException e) {
+                throw new StartupException(
+                        e.getMessage()
+                                + ". Set ringfence.node.http-port to another port, or to -1 for no"
+                                + " status page",
+                        e);
+            }
+        }
+
+        @Bean
+        OutboxBeans ringfenceOutboxes(ConfigurableListableBeanFactory beans) {
+            return new OutboxBeans(new MachineBeans(beans));
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package io.ringfence.spring;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
+import io.ringfence.Group;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.http.HttpListening;
+import io.ringfence.http.Token;
+import io.ringfence.http.tls.PemFiles;
+import io.ringfence.http.tls.ServerTls;
+import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.StartupException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * Where this node runs and keeps its data, by the settings. Closing it deletes a temporary
+ * directory.
+ */
+final class StarterNode implements AutoCloseable {
+    private static final String SEEDS = "akka.cluster.seed-nodes";
+    private static final String ADDRESS = "akka.remote.artery.canonical.";
+
+    /** What a temporary node does not take from the application. */
+    private static final List<String> OF_THE_DEPLOYMENT =
+            List.of(
+                    "ringfence.node",
+                    "ringfence.replica",
+                    "ringfence.voters",
+                    "ringfence.join",
+                    "ringfence.reader",
+                    "akka.remote.artery.bind",
+                    ADDRESS + "hostname",
+                    ADDRESS + "port",
+                    SEEDS);
+
+    private final Config given;
+    private final Config node;
+    private final Optional<Path> temporary;
+    private final String replica;
+    private final List<String> voters;
+
+    /**
+     * @param fromSpring takes precedence over {@code application.conf}
+     */
+    StarterNode(Config fromSpring) throws IOException {
+        Config all = fromSpring.withFallback(ConfigFactory.defaultApplication());
+        boolean isTemporary =
+                all.withFallback(SpringSettings.STARTER).getBoolean("ringfence.node.temporary");
+        this.temporary =
+                isTemporary
+                        ? Optional.of(Files.createTempDirectory("ringfence"))
+                        : Optional.empty();
+        this.given = isTemporary ? temporary(all, temporary.get()) : all;
+        Config own =
+                given.withFallback(SpringSettings.STARTER)
+                        .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+        this.node = own.getConfig("ringfence.node");
+        List<String> named = own.getStringList("ringfence.voters");
+        String id = own.getString("ringfence.replica");
+        this.replica = id.isEmpty() ? "r1" : id;
+        this.voters = named.isEmpty() ? List.of(replica) : named;
+        check(
+                named,
+                id,
+                given.hasPath(SEEDS) ? own.getStringList(SEEDS) : node.getStringList("seeds"));
+    }
+
+    private static Config temporary(Config all, Path directory) throws IOException {
+        Config rest = all;
+        for (String path : OF_THE_DEPLOYMENT) rest = rest.withoutPath(path);
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return ConfigFactory.parseMap(
+                            Map.of(
+                                    "ringfence.node.port",
+                                    free.getLocalPort(),
+                                    "ringfence.node.http-port",
+                                    0,
+                                    "ringfence.node.data-dir",
+                                    directory.resolve("data").toString(),
+                                    "ringfence.join",
+                                    false,
+                                    "ringfence.reader",
+                                    false))
+                    .withFallback(rest);
+        }
+    }
+
+    /**
+     * With the defaults of a group of one, each node of a larger group would accept writes of its
+     * own.
+     */
+    private void check(List<String> named, String id, List<String> seeds) {
+        if (named.isEmpty()
+                && seeds.stream()
+                        .anyMatch(
+                                seed ->
+                                        !seed.equals(address())
+                                                && !seed.endsWith("@" + address()))) {
+            throw new StartupException(
+                    "the seeds name other nodes, so set ringfence.voters to the ids of all"
+                            + " replicas, such as [r1, r2, r3]");
+        }
+        if (named.size() < 2) return;
+        if (id.isEmpty()) {
+            throw new StartupException(
+                    "set ringfence.replica to the id of the replica on this node, one of " + named);
+        }
+        if (seeds.isEmpty() && !given.hasPath(SEEDS)) {
+            throw new StartupException(
+                    "set ringfence.node.seeds to the addresses of the nodes, each as HOST:PORT");
+        }
+    }
+
+    private String host() {
+        return given.hasPath(ADDRESS + "hostname")
+                ? given.getString(ADDRESS + "hostname")
+                : node.getString("host");
+    }
+
+    private String address() {
+        int port =
+                given.hasPath(ADDRESS + "port")
+                        ? given.getInt(ADDRESS + "port")
+                        : node.getInt("port");
+        return new HostPort(host(), port).toString();
+    }
+
+    List<String> voters() {
+        return voters;
+    }
+
+    /** Spring closes the host after the requests in flight, so the setup has no shutdown hook. */
+    <C, R> ReplicaSetup<C, R> setup(Group<?, C, R> first) {
+        Path directory = path("data-dir").orElse(Path.of("ringfence-data", replica));
+        Config overrides =
+                given.withoutPath("ringfence.node")
+                        .withoutPath("ringfence.voters")
+                        .withFallback(page());
+        ReplicaSetup<C, R> setup =
+                ReplicaSetup.of(first, directory)
+                        .withOverrides(overrides)
+                        .withNode(replica, address())
+                        .withoutShutdownHook();
+        if (!given.hasPath(SEEDS)) {
+            List<String> seeds = node.getStringList("seeds");
+            setup =
+                    setup.withSeeds(
+                            (seeds.isEmpty() ? List.of(address()) : seeds).toArray(String[]::new));
+        }
+        String url = node.getString("jdbc-url");
+        return url.isEmpty()
+                ? setup
+                : setup.withDatabase(
+                        new Database(
+                                url, node.getString("jdbc-user"), node.getString("jdbc-password")));
+    }
+
+    /** The pages of the other nodes link to this one. */
+    private Config page() {
+        if (node.getInt("http-port") < 1) return ConfigFactory.empty();
+        String url =
+                (path("tls-cert").isPresent() ? "https://" : "http://")
+                        + new HostPort(host(), node.getInt("http-port"))
+                        + "/";
+        return ConfigFactory.parseMap(Map.of("ringfence.status.page", url));
+    }
+
+    /** Empty if there is no server for operators. */
+    Optional<HttpListening> listening(Duration tlsReload) {
+        if (node.getInt("http-port") < 0) return Optional.empty();
+        if (path("tls-cert").isPresent() != path("tls-key").isPresent()
+                || (path("http-client-ca").isPresent() && path("tls-cert").isEmpty())) {
+            throw new StartupException(
+                    "TLS needs both ringfence.node.tls-cert and ringfence.node.tls-key");
+        }
+        Optional<ServerTls> tls =
+                path("tls-cert")
+                        .map(
+                                certificate ->
+                                        ServerTls.read(
+                                                new PemFiles(
+                                                        certificate, path("tls-key").orElseThrow()),
+                                                path("http-client-ca"),
+                                                tlsReload));
+        return Optional.of(
+                new HttpListening(
+                        node.getString("http-host"),
+                        node.getInt("http-port"),
+                        path("http-token-file").map(Token::read),
+                        tls));
+    }
+
+    private Optional<Path> path(String name) {
+        return Optional.of(node.getString(name)).filter(text -> !text.isEmpty()).map(Path::of);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (temporary.isPresent()) FileSystemUtils.deleteRecursively(temporary.get());
+    }
+}

@@ -1,0 +1,192 @@
+package io.ringfence.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ringfence.HostedGroup;
+import io.ringfence.ReplicaHost;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.EventSourced;
+import io.ringfence.http.OperatorHttp;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.persistence.DataDirectory;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.protocol.ReplicaId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.test.annotation.DirtiesContext;
+
+/** An application with two state machines, and settings that are meant for a group of three. */
+@RingfenceTest(
+        classes = StarterTest.Shop.class,
+        properties = {
+            "ringfence.profile=fast",
+            "ringfence.voters=r1,r2,r3",
+            "ringfence.replica=r2"
+        })
+@DirtiesContext
+class StarterTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final AtomicInteger CALLS = new AtomicInteger();
+
+    @TempDir private static Path directory;
+
+    @Autowired private HostedGroup<String, Integer> first;
+    @Autowired private HostedGroup<Long, Long> second;
+    @Autowired private ReplicaHost<?, ?> host;
+    @Autowired private OperatorHttp http;
+    @Autowired private HealthIndicator health;
+    @Autowired private MeterRegistry meters;
+    @Autowired private JdbcTemplate jdbc;
+
+    static final class Orders implements EventSourced<Integer, String, String, Integer> {
+        @Override
+        public Integer empty() {
+            return 0;
+        }
+
+        @Override
+        public Decision<String, Integer> decide(Integer count, Context context, String order) {
+            return Decision.publish("table").persist(order, count + 1);
+        }
+
+        @Override
+        public Integer apply(Integer count, String order) {
+            return count + 1;
+        }
+    }
+
+    static final class Total implements EventSourced<Long, Long, Long, Long> {
+        @Override
+        public Long empty() {
+            return 0L;
+        }
+
+        @Override
+        public Decision<Long, Long> decide(Long total, Context context, Long amount) {
+            return Decision.persist(amount, total + amount);
+        }
+
+        @Override
+        public Long apply(Long total, Long amount) {
+            return total + amount;
+        }
+    }
+
+    @SpringBootConfiguration
+    @ImportAutoConfiguration(RingfenceAutoConfiguration.class)
+    static class Shop {
+        @Bean
+        Orders orders() {
+            return new Orders();
+        }
+
+        @Bean
+        Total total() {
+            return new Total();
+        }
+
+        @Bean
+        MeterRegistry meters() {
+            return new SimpleMeterRegistry();
+        }
+
+        @Bean
+        DataDirectory files() {
+            return DataDirectory.open(directory.resolve("sql"), "shop", ReplicaId.of("sql"));
+        }
+
+        @Bean(destroyMethod = "stop")
+        EmbeddedPostgres server(DataDirectory files) throws InterruptedException {
+            return EmbeddedPostgres.start(files);
+        }
+
+        @Bean
+        JdbcTemplate jdbc(EmbeddedPostgres server) {
+            Database at = server.database();
+            JdbcTemplate jdbc =
+                    new JdbcTemplate(
+                            new DriverManagerDataSource(at.jdbcUrl(), at.user(), at.password()));
+            jdbc.execute("CREATE TABLE orders (name text)");
+            return jdbc;
+        }
+
+        /** Fails twice after it has written. */
+        @Bean
+        Outbox<String, String> table(JdbcTemplate jdbc) {
+            return Outbox.jdbc(
+                    "table",
+                    jdbc.getDataSource(),
+                    (sql, next) -> {
+                        jdbc.update("INSERT INTO orders VALUES (?)", next.event());
+                        if (CALLS.incrementAndGet() < 3) throw new IllegalStateException("not yet");
+                    });
+        }
+    }
+
+    private void await(Runnable assertion) {
+        TestProbe.create(host.system())
+                .awaitAssert(
+                        TIMEOUT,
+                        () -> {
+                            assertion.run();
+                            return true;
+                        });
+    }
+
+    @Test
+    void eachStateMachineHasAClientWithItsTypes() {
+        assertThat(List.of(first.name(), second.name())).containsExactly("orders", "total");
+        assertThat(second.submit(5L, TIMEOUT).toCompletableFuture().join().orElseThrow())
+                .isEqualTo(5);
+        assertThat(host.system().settings().config().getString("ringfence.profile"))
+                .isEqualTo("fast");
+    }
+
+    @Test
+    void anInjectedTemplateWritesInTheTransactionOfTheOutbox() {
+        first.submit("tea", TIMEOUT).toCompletableFuture().join().orElseThrow();
+
+        await(
+                () -> {
+                    assertThat(CALLS).hasValue(3);
+                    assertThat(jdbc.queryForList("SELECT name FROM orders", String.class))
+                            .containsExactly("tea");
+                });
+    }
+
+    @Test
+    void itHasHealthMetricsAndAStatusPage() throws IOException {
+        await(() -> assertThat(health.health().getStatus()).isEqualTo(Status.UP));
+
+        Health now = health.health();
+        assertThat(now.getDetails().get("groups").toString())
+                .contains("orders={replica=r1, role=leader", "total={");
+        assertThat(meters.find("ringfence.commit.index").tag("group", "total").meter()).isNotNull();
+        try (InputStream page =
+                new URL("http://127.0.0.1:" + http.port() + "/metrics").openStream()) {
+            assertThat(page).asString(StandardCharsets.UTF_8).contains("ringfence_commit_index");
+        }
+    }
+}
