@@ -232,7 +232,7 @@ final class LeaderCommands {
     /** The replicated clock keeps running while a round stamps entries with an earlier time. */
     private static void append(LeaderStep step, SpeculativeState.Prepared prepared) {
         long behindMillis = now(step) - prepared.entry().stampMillis();
-        step.become(step.replication().append(prepared, step.now() - behindMillis));
+        step.become(step.replication().append(prepared, step.now(), behindMillis));
         step.appended();
     }
 

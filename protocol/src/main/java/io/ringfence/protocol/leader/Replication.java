@@ -62,18 +62,20 @@ public record Replication(
 
     /** Appends an entry that carries no decision of the state machine. */
     Replication append(Entry entry, long nowMillis) {
-        return append(entry, ahead.map(state -> state.after(entry)), nowMillis);
+        return append(entry, ahead.map(state -> state.after(entry)), nowMillis, 0);
     }
 
-    Replication append(SpeculativeState.Prepared prepared, long nowMillis) {
-        return append(prepared.entry(), Optional.of(prepared.after()), nowMillis);
+    /** {@code behindMillis} is by how much the entry's time is behind the replicated clock. */
+    Replication append(SpeculativeState.Prepared prepared, long nowMillis, long behindMillis) {
+        return append(prepared.entry(), Optional.of(prepared.after()), nowMillis, behindMillis);
     }
 
-    private Replication append(Entry entry, Optional<SpeculativeState> after, long nowMillis) {
+    private Replication append(
+            Entry entry, Optional<SpeculativeState> after, long nowMillis, long behindMillis) {
         return ReplicationBuilder.builder(this)
                 .log(log.append(List.of(entry)))
                 .pendingBytes(pendingBytes + entry.sizeBytes())
-                .stampedAtMillis(nowMillis)
+                .stampedAtMillis(nowMillis - behindMillis)
                 .ahead(after)
                 .progressAtMillis(hasUncommitted() ? progressAtMillis : nowMillis)
                 .build();

@@ -1,5 +1,6 @@
 package io.ringfence.protocol.leader;
 
+import io.ringfence.protocol.LeaderPhase;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
@@ -115,6 +116,19 @@ class LeaderTimersTest {
 
         assertThat(LeaderRules.wakeAtMillis(leader.state())).isPresent();
         assertThat(leader.after(1).lastIndex()).isGreaterThan(last);
+    }
+
+    @Test
+    @DisplayName("timers T5: a round of any length is no stall while its entries commit")
+    void aLongRoundIsNoStall() {
+        for (int i = 0; i < 200; i++) group.submit("schedule t" + i + " 100").commit();
+        group.after(100).submit("waits");
+
+        group.after(4 * LeaderFixture.SETTINGS.checkQuorumMillis());
+
+        assertThat(group.leader.phase()).isEqualTo(LeaderPhase.SERVING);
+        assertThat(group.events()).as("the round is not over").doesNotContain("waits");
+        assertThat(group.after(30_000).events()).endsWith("waits");
     }
 
     @Test
