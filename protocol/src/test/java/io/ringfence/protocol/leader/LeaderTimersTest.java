@@ -1,12 +1,12 @@
 package io.ringfence.protocol.leader;
 
-import io.ringfence.protocol.LeaderPhase;
 import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
