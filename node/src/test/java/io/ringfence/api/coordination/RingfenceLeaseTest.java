@@ -37,6 +37,8 @@ class RingfenceLeaseTest {
     private static final String USED =
             """
             akka.cluster.singleton { use-lease = "%s", lease-retry-interval = 100 ms }
+            # The first operation also waits for the node to start.
+            ringfence.coordination.lease.lease-operation-timeout = 50 s
             """
                     .formatted(PATH);
 

@@ -35,11 +35,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every call into a state machine, with everything that it can throw, and with null results. */
+@Isolated("has a very deep stack, for which each garbage collection stops the JVM for a long time")
 class MachineFailuresTest {
     private static final String HUGE = "🍵".repeat(1_100_000);
 
