@@ -21,6 +21,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,14 +99,24 @@ class OwnProjectIT {
                 () -> nodes.get(replica).output());
     }
 
-    /** The replica that leads a group, as a node knows it. */
-    private String leader(String replica, String group) {
+    /** Waits until a node knows the leader of a group. After a start the nodes move the leaders. */
+    private String awaitLeader(String replica, String group) {
+        List<String> leaders = new ArrayList<>();
+        Await.until(
+                replica + " knows the leader of " + group,
+                TIMEOUT,
+                () -> leaders.addAll(leaders(replica, group)),
+                () -> ringfence(replica, group, "status"));
+        return leaders.get(0);
+    }
+
+    private List<String> leaders(String replica, String group) {
         return ringfence(replica, group, "status")
                 .lines()
                 .filter(line -> line.contains(" leader "))
                 .map(line -> line.substring(0, line.indexOf(' ')))
-                .findFirst()
-                .orElse("");
+                .filter(nodes::containsKey)
+                .toList();
     }
 
     /** Checks the status page of a group, and saves a screenshot. */
@@ -141,7 +152,7 @@ class OwnProjectIT {
         assertThat(ringfence("r1", "tools", "transfer", "--to", "r2")).contains("r2 leads");
         look("r1", "tools", "Healthy: 3 of 3 replicas", "healthy");
 
-        String lost = leader("r1", "orders");
+        String lost = awaitLeader("r1", "orders");
         String other = lost.equals("r3") ? "r2" : "r3";
         nodes.get(lost).kill();
         look(other, "orders", "replicas", "failover");
