@@ -1,5 +1,9 @@
 package io.ringfence;
 
+import java.util.stream.IntStream;
+import io.ringfence.api.internal.Partition;
+import java.util.stream.Stream;
+
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
@@ -11,9 +15,13 @@ import java.util.List;
  * be given an equal one.
  *
  * @param name 1 to 64 of the characters {@code a-z A-Z 0-9 _ -}
- * @param voters the replica ids that vote; an odd number is best
+ * @param voters the replica ids that vote; an odd number is best. With partitions, the initial nodes
+ * @param partitions 0 for a group without partitions
  */
-public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<String> voters) {
+public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<String> voters, int partitions) {
+    /** The name of a partition adds a dash and two digits. */
+    private static final int PARTITIONED_NAME_MAX = 61;
+
     public Group {
         if (!name.matches("[A-Za-z0-9_-]{1,64}")) {
             throw new IllegalArgumentException(
@@ -22,6 +30,24 @@ public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<St
                             + "'");
         }
         voters = List.copyOf(voters);
+        if (partitions != 0) checkPartitions(name, machine, partitions);
+    }
+
+    /** Creates a group without partitions. */
+    public Group(String name, StateMachine<S, C, R> machine, List<String> voters) {
+        this(name, machine, voters, 0);
+    }
+
+    private static void checkPartitions(String name, StateMachine<?, ?, ?> machine, int count) {
+        if (count < 1 || count > Partition.COUNT_MAX) {
+            throw new IllegalArgumentException("the number of partitions must be from 1 to " + Partition.COUNT_MAX + ", but is " + count);
+        }
+        if (name.length() > PARTITIONED_NAME_MAX) {
+            throw new IllegalArgumentException("the name of a group with partitions may have " + PARTITIONED_NAME_MAX + " characters");
+        }
+        if (!EventSourcedMachine.isPartitioned(machine)) {
+            throw new IllegalArgumentException("the group " + name + " has partitions, so its state machine must implement Partitioned");
+        }
     }
 
     /** Creates a group without voters. Name them with {@link #withVoters}. */
@@ -41,7 +67,24 @@ public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<St
     }
 
     public Group<S, C, R> withVoters(List<String> replicas) {
-        return new Group<>(name, machine, replicas);
+        return new Group<>(name, machine, replicas, partitions);
+    }
+
+    /**
+     * Splits the state of a {@link io.ringfence.api.Partitioned} state machine by key. Each partition has three
+     * replicas, or one on each initial node if there are fewer. The number can never change: take
+     * about twice the most nodes that you expect.
+     *
+     * @param count from 1 to 64
+     */
+    public Group<S, C, R> withPartitions(int count) {
+        checkPartitions(name, machine, count);
+        return new Group<>(name, machine, voters, count);
+    }
+
+    /** The names of this group and of its partitions. */
+    List<String> names() {
+        return Stream.concat(Stream.of(name), IntStream.range(0, partitions).mapToObj(p -> Partition.name(name, p))).toList();
     }
 
     /**

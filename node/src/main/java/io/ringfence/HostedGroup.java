@@ -62,6 +62,7 @@ public final class HostedGroup<C, R> {
     private final List<Consumer<ServingState>> listeners = new CopyOnWriteArrayList<>();
     private final Registrations<C, R> registrations = new Registrations<>();
     private final Set<String> outboxes = ConcurrentHashMap.newKeySet();
+    private final Optional<HostedPartitions<?, ?>> partitions;
     private SessionRequester<C, R> session;
     private GroupHandle<C, R> sessionHandle;
     private volatile CompletableFuture<GroupHandle<C, R>> handle = new CompletableFuture<>();
@@ -73,6 +74,12 @@ public final class HostedGroup<C, R> {
 
     /** {@code isClosing} is true once the host is closing, so that no actor system follows. */
     HostedGroup(Group<?, C, R> group, BooleanSupplier isClosing, ObservationRegistry observations) {
+        this(group, isClosing, observations, Optional.empty());
+    }
+
+    /** {@code partitions} is present if this group is their placement table. */
+    HostedGroup(Group<?, C, R> group, BooleanSupplier isClosing, ObservationRegistry observations, Optional<HostedPartitions<?, ?>> partitions) {
+        this.partitions = partitions;
         this.traces = new Traces(observations, group.name());
         this.group = group;
         this.isClosing = isClosing;
@@ -92,8 +99,18 @@ public final class HostedGroup<C, R> {
         return group;
     }
 
+    /**
+     * The partitions whose placement table this group is, if any.
+     *
+     * @hidden
+     */
+    public Optional<HostedPartitions<?, ?>> partitions() {
+        return partitions;
+    }
+
     /** Starts the group on a new actor system. */
     void start(ActorSystem<?> next) {
+        partitions.ifPresent(all -> all.start(next));
         CompletableFuture<GroupHandle<C, R>> awaited = handle;
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(next);
         lastSystem = Optional.of(shutdown);
@@ -201,11 +218,16 @@ public final class HostedGroup<C, R> {
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
         // Checked here too, because there may be no actor system yet.
         EventSourcedMachine.require(name(), group.machine(), machine);
+        return addHandler(outbox, here -> here.deliver(machine, outbox));
+    }
+
+    /** Registers the handler of that outbox with the handle of each actor system. */
+    Registration addHandler(Outbox<?, ?> outbox, Function<GroupHandle<C, R>, Registration> registering) {
         if (!outboxes.add(outbox.name())) {
             throw new IllegalArgumentException(
                     "the outbox " + outbox.name() + " already has a handler");
         }
-        Registration registered = registrations.add(here -> here.deliver(machine, outbox));
+        Registration registered = registrations.add(registering);
         AtomicBoolean closed = new AtomicBoolean();
         return () -> {
             if (closed.getAndSet(true)) return;
@@ -242,8 +264,15 @@ public final class HostedGroup<C, R> {
             return CompletableFuture.completedFuture(Readiness.not(failed.cause()));
         }
         return inTime(
-                here.status().thenApply(status -> Readiness.of(here.serving(), status)),
+                here.status().thenApply(status -> readiness(here.serving(), status)),
                 failure -> Readiness.not("the replica did not report its status: " + failure));
+    }
+
+    private Readiness readiness(ServingState serving, ReplicaStatus status) {
+        Readiness own = Readiness.of(serving, status);
+        // Nodes that were added later are learners of the placement table.
+        boolean learns = serving instanceof ServingState.Serving && status.replicaRole() == ReplicaRole.LEARNER;
+        return partitions.filter(all -> own.ready() || learns).map(HostedPartitions::readiness).orElse(own);
     }
 
     private <T> CompletionStage<T> inTime(
@@ -313,15 +342,9 @@ public final class HostedGroup<C, R> {
         return used.submit(command, metadata, deadline)
                 .thenCompose(
                         outcome ->
-                                hasExpired(outcome)
+                                SessionRequester.hasExpired(outcome)
                                         ? session(here, used).submit(command, metadata, deadline)
                                         : CompletableFuture.completedFuture(outcome));
-    }
-
-    /** If the session has expired, the command was not applied, and another session may retry. */
-    private static boolean hasExpired(Outcome<?> outcome) {
-        return outcome instanceof Outcome.Rejected<?> rejected
-                && rejected.rejection() instanceof Rejection.SessionExpired;
     }
 
     /** The session on that actor system. Opens another one if the current one has expired. */
@@ -351,8 +374,8 @@ public final class HostedGroup<C, R> {
     }
 
     /** Retries on the next actor system if the current one rejects the request and is replaced. */
-    private CompletionStage<Outcome<R>> request(
-            Deadline deadline, Function<GroupHandle<C, R>, CompletionStage<Outcome<R>>> send) {
+    <T> CompletionStage<Outcome<T>> request(
+            Deadline deadline, Function<GroupHandle<C, R>, CompletionStage<Outcome<T>>> send) {
         CompletableFuture<GroupHandle<C, R>> used = handle;
         return callbacks
                 .until(deadline, callbacks.deliver(unlessEnded(used)), Optional.empty())
@@ -365,8 +388,8 @@ public final class HostedGroup<C, R> {
     }
 
     /** Adds the failure of this node's replica, if any, to a {@code NotServing} rejection. */
-    private Outcome<R> withCause(Outcome<R> outcome) {
-        if (outcome instanceof Outcome.Rejected<R> rejected
+    private <T> Outcome<T> withCause(Outcome<T> outcome) {
+        if (outcome instanceof Outcome.Rejected<T> rejected
                 && rejected.rejection() instanceof Rejection.NotServing none
                 && serving() instanceof ServingState.Poisoned failed
                 && !none.reason().contains(failed.cause())) {
@@ -386,7 +409,7 @@ public final class HostedGroup<C, R> {
         return used != handle && !isClosing.getAsBoolean();
     }
 
-    private CompletionStage<Outcome<R>> rejectedAsUnavailable() {
+    private <T> CompletionStage<Outcome<T>> rejectedAsUnavailable() {
         return Requester.rejected(new Rejection.NotServing(unavailableReason()));
     }
 }

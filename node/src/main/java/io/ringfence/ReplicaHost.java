@@ -1,5 +1,8 @@
 package io.ringfence;
 
+import io.ringfence.internal.partition.NodePartitions;
+import java.util.stream.Stream;
+
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.setup.ActorSystemSetup;
@@ -61,6 +64,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
 
     private static final String STATUS_DIRECTORY = "ringfence.status.directory";
+    private static final String ROLES = "akka.cluster.roles";
     private static final String SEEDS = "akka.cluster.seed-nodes";
 
     /** Artery's shutdown hook would close all connections at once, before {@link #close}. */
@@ -69,7 +73,9 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     private static final Config ALONE = ConfigFactory.parseString("ringfence.actor-system = alone");
 
-    private final HostedGroup<C, R> main;
+    private final Group<?, C, R> first;
+
+    /** For a group with partitions, its placement table. */
     private final List<HostedGroup<?, ?>> all = new ArrayList<>();
     private final Optional<MeterRegistry> metrics;
     private final ObservationRegistry observations;
@@ -95,10 +101,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         this.observations = setup.observations();
         this.systems = setup.systems();
         this.settings = settings;
-        this.main = new HostedGroup<>(setup.group(), this::isClosing, observations);
-        all.add(main);
-        setup.further()
-                .forEach(group -> all.add(new HostedGroup<>(group, this::isClosing, observations)));
+        this.first = setup.group();
+        setup.all().forEach(group -> all.add(hosted(group, setup.directory())));
         setup.outboxes().forEach(delivery -> all.forEach(delivery::addTo));
         // These throw for an invalid setup, so they precede all that would have to be released.
         this.place = place(systems.isEmpty() && server.isEmpty());
@@ -117,6 +121,12 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
                         place, database, shutdown, program, this::startGroups, this::unavailable);
     }
 
+    private HostedGroup<?, ?> hosted(Group<?, ?, ?> group, Path data) {
+        return group.partitions() == 0
+                ? new HostedGroup<>(group, this::isClosing, observations)
+                : new HostedPartitions<>(group, data, this::isClosing, observations).table();
+    }
+
     /** {@code ownsSeeds} is false if the application or the server decides on the seeds. */
     private NodePlace place(boolean ownsSeeds) {
         Config address = settings.getConfig("akka.remote.artery.canonical");
@@ -126,7 +136,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         ReplicaId replica = ReplicaId.of(settings.getString("ringfence.replica"));
         return new NodePlace(
                 all.stream().map(each -> each.description().name()).toList(),
-                Rosters.of(main.description(), replica, settings),
+                Rosters.of(first, replica, settings),
                 replica,
                 own,
                 Rosters.isReader(settings) && ownsSeeds ? NodePlace.othersThan(own, seeds) : seeds);
@@ -234,12 +244,18 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     /** Loads the settings, with the data directory, whose disk usage the status pages show. */
     static Config settings(ReplicaSetup<?, ?> setup) {
-        Config loaded = loaded(setup);
+        Config loaded = withPartitionRoles(loaded(setup), setup);
         return loaded.getString(STATUS_DIRECTORY).isEmpty()
                 ? loaded.withValue(
                         STATUS_DIRECTORY,
                         ConfigValueFactory.fromAnyRef(setup.directory().toString()))
                 : loaded;
+    }
+
+    private static Config withPartitionRoles(Config config, ReplicaSetup<?, ?> setup) {
+        List<String> added = setup.all().stream().filter(group -> group.partitions() > 0).map(group -> NodePartitions.roleOf(group.name())).toList();
+        if (added.isEmpty()) return config;
+        return ConfigLists.with(config, ROLES, Stream.concat(config.getStringList(ROLES).stream(), added.stream()).toList());
     }
 
     private static Config loaded(ReplicaSetup<?, ?> setup) {
@@ -255,23 +271,23 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     /** Calls {@link HostedGroup#submit} on the first group. */
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
-        return main.submit(command, within);
+        return submit(command, Map.of(), within);
     }
 
     /** Calls {@link HostedGroup#submit(Object, Map, Duration)} on the first group. */
     public CompletionStage<Outcome<R>> submit(
             C command, Map<String, String> metadata, Duration within) {
-        return main.submit(command, metadata, within);
+        return first.partitions() > 0 ? partitioned(first).submit(command, metadata, within) : main().submit(command, metadata, within);
     }
 
     /** Calls {@link HostedGroup#query} on the first group. */
     public CompletionStage<Outcome<R>> query(C query, Duration within) {
-        return main.query(query, within);
+        return first.partitions() > 0 ? partitioned(first).query(query, within) : main().query(query, within);
     }
 
-    /** Calls {@link HostedGroup#whileLeading} on the first group. */
+    /** Calls {@link HostedGroup#whileLeading} on the first group, or on its placement table. */
     public Registration whileLeading(String name, LeaderTask task) {
-        return main.whileLeading(name, task);
+        return all.get(0).whileLeading(name, task);
     }
 
     /** Calls {@link HostedGroup#readinessOf} for all groups, as {@code /health/ready} does. */
@@ -279,9 +295,33 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         return HostedGroup.readinessOf(all);
     }
 
-    /** Calls {@link HostedGroup#handle} on the first group. */
+    /**
+     * Calls {@link HostedGroup#handle} on the first group.
+     *
+     * @throws IllegalArgumentException if that group has partitions
+     */
     public CompletionStage<GroupHandle<C, R>> group() {
-        return main.handle();
+        return main().handle();
+    }
+
+    @SuppressWarnings("unchecked") // the first group has these types
+    private HostedGroup<C, R> main() {
+        return first.partitions() > 0 ? group(first) : (HostedGroup<C, R>) all.get(0);
+    }
+
+    /**
+     * One of the groups with partitions that this host was started with.
+     *
+     * @param group the group that was passed to the setup
+     * @throws IllegalArgumentException when the host has no such group with partitions
+     */
+    @SuppressWarnings("unchecked") // the machine is the same, and with it the types
+    public <D, S> HostedPartitions<D, S> partitioned(Group<?, D, S> group) {
+        for (HostedGroup<?, ?> each : all) {
+            HostedPartitions<?, ?> partitions = each.partitions().orElse(null);
+            if (partitions != null && partitions.description().equals(group)) return (HostedPartitions<D, S>) partitions;
+        }
+        throw new IllegalArgumentException("this host was not started with partitions of " + group.name() + ": pass the same Group as to its setup");
     }
 
     /**
@@ -292,6 +332,9 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
      */
     @SuppressWarnings("unchecked") // the machine is the same, and with it the types
     public <D, S> HostedGroup<D, S> group(Group<?, D, S> group) {
+        if (group.partitions() > 0) {
+            throw new IllegalArgumentException("the group " + group.name() + " has partitions: use ReplicaHost.partitioned");
+        }
         for (HostedGroup<?, ?> each : all) {
             if (each.description().equals(group)) return (HostedGroup<D, S>) each;
         }
@@ -301,7 +344,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
                         + ": pass the same Group as to ReplicaSetup.withGroup");
     }
 
-    /** All groups, in the order of the setup. */
+    /** All groups, in the order of the setup. For one with partitions, its placement table. */
     public List<HostedGroup<?, ?>> groups() {
         return List.copyOf(all);
     }

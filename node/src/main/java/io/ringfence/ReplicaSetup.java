@@ -50,6 +50,7 @@ public record ReplicaSetup<C, R>(
         @SuppressWarnings("unchecked") // the machine is the same, and with it the types
         void addTo(HostedGroup<?, ?> group) {
             if (isFor(group.description())) ((HostedGroup<D, A>) group).deliver(machine, outbox);
+            group.partitions().filter(all -> isFor(all.description())).ifPresent(all -> ((HostedPartitions<D, A>) all).deliver(machine, outbox));
         }
     }
 
@@ -217,9 +218,10 @@ public record ReplicaSetup<C, R>(
      * its connections and the actor system. {@link ReplicaHost#group(Group)} gives access to it.
      */
     public ReplicaSetup<C, R> withGroup(Group<?, ?, ?> another) {
-        if (all().stream().anyMatch(group -> group.name().equals(another.name()))) {
+        for (String name : another.names()) {
+            if (all().stream().noneMatch(group -> group.names().contains(name))) continue;
             throw new IllegalArgumentException(
-                    "there is a group " + another.name() + " already: each needs another name");
+                    "there is a group " + name + " already: each needs another name");
         }
         List<Group<?, ?, ?>> more = new ArrayList<>(further);
         more.add(another);

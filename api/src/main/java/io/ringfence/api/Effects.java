@@ -1,5 +1,7 @@
 package io.ringfence.api;
 
+import org.pcollections.TreePVector;
+import org.pcollections.PVector;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -11,7 +13,7 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The timers and the outboxes of a {@link Decision}. They take effect in the same entry as its
+ * The timers, the outboxes and the messages of a {@link Decision}. They take effect in the same entry as its
  * events, or not at all. Immutable.
  *
  * <pre>{@code
@@ -22,7 +24,7 @@ import org.pcollections.TreePSet;
  * <p>The chain ends with the events, because Java infers the types only of its last call.
  */
 public final class Effects {
-    public static final Effects NONE = new Effects(TreePMap.empty(), TreePSet.empty());
+    public static final Effects NONE = new Effects(TreePMap.empty(), TreePSet.empty(), TreePVector.empty());
 
     /** The maximum length of a timer's key, in characters. */
     public static final int KEY_LENGTH_MAX = 1_024;
@@ -31,8 +33,10 @@ public final class Effects {
 
     private final TreePMap<String, Optional<Instant>> timers;
     private final TreePSet<String> outboxes;
+    private final PVector<Object> messages;
 
-    private Effects(TreePMap<String, Optional<Instant>> timers, TreePSet<String> outboxes) {
+    private Effects(TreePMap<String, Optional<Instant>> timers, TreePSet<String> outboxes, PVector<Object> messages) {
+        this.messages = messages;
         this.timers = timers;
         this.outboxes = outboxes;
     }
@@ -44,12 +48,12 @@ public final class Effects {
      * @throws IllegalArgumentException if the key is too long, or is not valid Unicode
      */
     public Effects schedule(String key, Instant at) {
-        return new Effects(timers.plus(checkedKey(key), Optional.of(at)), outboxes);
+        return new Effects(timers.plus(checkedKey(key), Optional.of(at)), outboxes, messages);
     }
 
     /** Cancels the timer with that key, if there is one. */
     public Effects cancel(String key) {
-        return new Effects(timers.plus(checkedKey(key), Optional.empty()), outboxes);
+        return new Effects(timers.plus(checkedKey(key), Optional.empty()), outboxes, messages);
     }
 
     /**
@@ -58,7 +62,16 @@ public final class Effects {
      * @param outbox 1 to 64 of the characters {@code a-z A-Z 0-9 _ -}
      */
     public Effects publish(String outbox) {
-        return new Effects(timers, outboxes.plus(checkedOutbox(outbox)));
+        return new Effects(timers, outboxes.plus(checkedOutbox(outbox)), messages);
+    }
+
+    /**
+     * Also sends a command to the partition of its key: see {@link Partitioned#send}.
+     *
+     * @param command of the state machine's command type; any other value rejects the decision
+     */
+    public Effects send(Object command) {
+        return new Effects(timers, outboxes, messages.plus(Objects.requireNonNull(command, "command")));
     }
 
     /** The decision with these effects and one event. */
@@ -85,8 +98,13 @@ public final class Effects {
         return outboxes;
     }
 
+    /** The commands that are sent, in order. */
+    public List<Object> messages() {
+        return messages;
+    }
+
     public boolean isEmpty() {
-        return timers.isEmpty() && outboxes.isEmpty();
+        return timers.isEmpty() && outboxes.isEmpty() && messages.isEmpty();
     }
 
     private static String checkedKey(String key) {
@@ -118,16 +136,17 @@ public final class Effects {
     public boolean equals(Object other) {
         return other instanceof Effects that
                 && timers.equals(that.timers)
-                && outboxes.equals(that.outboxes);
+                && outboxes.equals(that.outboxes) && messages.equals(that.messages);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(timers, outboxes);
+        return Objects.hash(timers, outboxes, messages);
     }
 
     @Override
     public String toString() {
-        return "Effects[timers=" + timers + ", outboxes=" + outboxes + "]";
+        String sent = messages.isEmpty() ? "" : ", messages=" + messages;
+        return "Effects[timers=" + timers + ", outboxes=" + outboxes + sent + "]";
     }
 }

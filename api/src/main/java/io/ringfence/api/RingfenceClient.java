@@ -1,5 +1,9 @@
 package io.ringfence.api;
 
+import java.util.function.Function;
+import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.api.internal.client.ServiceClient;
+
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -49,6 +53,7 @@ public final class RingfenceClient implements Extension {
     private final int commandBytesMax;
 
     private final Map<String, Map<Codec<?, ?>, GroupClient<?, ?>>> clients = new HashMap<>();
+    private final Map<String, Map<Codec<?, ?>, PartitionedClient<?, ?>>> partitioned = new HashMap<>();
 
     private RingfenceClient(ActorSystem<?> system) {
         this.system = system;
@@ -81,83 +86,34 @@ public final class RingfenceClient implements Extension {
                 clients.computeIfAbsent(name, n -> new HashMap<>());
         GroupClient<?, ?> client = known.get(codec);
         if (client != null) return (GroupClient<C, R>) client;
-        if (known.size() >= CODECS_MAX) {
-            throw new IllegalArgumentException(
-                    "the group "
-                            + name
-                            + " was asked for with "
-                            + CODECS_MAX
-                            + " other codecs: reuse one codec instance");
-        }
-        GroupClient<C, R> started = start(name, codec, known.isEmpty() ? "" : "." + known.size());
+        requireRoom(name, known);
+        String suffix = known.isEmpty() ? "" : "." + known.size();
+        GroupClient<C, R> started = ServiceClient.start(system, name, suffix, codec, commandBytesMax);
         known.put(codec, started);
         return started;
     }
 
     /**
-     * @param suffix distinguishes the actors of several codecs by a dot, which no group name
-     *     contains
+     * Returns the client of a {@link Partitioned} state machine; the same instance for an equal
+     * codec. Does not wait for a node. Thread-safe.
+     *
+     * @param key the state machine's key function. A partition rejects a command whose key is not
+     *     its own, but would answer a query from the wrong state
+     * @throws IllegalArgumentException if the name was already requested with too many other codecs
      */
-    private <C, R> GroupClient<C, R> start(String name, Codec<C, R> codec, String suffix) {
-        String actor = "ringfence-client-" + name + suffix;
-        Requester<C, R> requester = ClientActor.start(system, actor, name, codec, commandBytesMax);
-        ActorRef<GroupMessage<C, R>> ref =
-                system.systemActorOf(
-                        groupBehavior(requester),
-                        "ringfence-group-" + name + suffix,
-                        Props.empty());
-        return new Client<>(requester, ref);
+    @SuppressWarnings("unchecked") // the codec is the same, and with it the types
+    public synchronized <C, R> PartitionedClient<C, R> partitioned(String name, Codec<C, R> codec, Function<? super C, String> key) {
+        Map<Codec<?, ?>, PartitionedClient<?, ?>> known = partitioned.computeIfAbsent(name, n -> new HashMap<>());
+        if (!known.containsKey(codec)) {
+            requireRoom(name, known);
+            known.put(codec, new PartitionRouter<>(system, name, codec, key, commandBytesMax));
+        }
+        return (PartitionedClient<C, R>) known.get(codec);
     }
 
-    private static <C, R> Behavior<GroupMessage<C, R>> groupBehavior(Requester<C, R> requester) {
-        return GroupBehavior.create(
-                requester,
-                (context, subscriber) ->
-                        context.spawnAnonymous(ServingWatcher.create(requester, subscriber)));
-    }
-
-    private record Client<C, R>(Requester<C, R> requester, ActorRef<GroupMessage<C, R>> ref)
-            implements GroupClient<C, R> {
-        @Override
-        public CompletionStage<Outcome<R>> submit(C command, Duration within) {
-            return requester.submit(command, within);
-        }
-
-        @Override
-        public CompletionStage<Outcome<R>> submit(
-                C command, Map<String, String> metadata, Duration within) {
-            return requester.submit(command, metadata, within);
-        }
-
-        @Override
-        public CompletionStage<Outcome<R>> query(C query, Duration within) {
-            return query(query, Consistency.LINEARIZABLE, within);
-        }
-
-        @Override
-        public CompletionStage<Outcome<R>> query(
-                C query, Consistency consistency, Duration within) {
-            return requester.query(query, consistency, within);
-        }
-
-        @Override
-        public GroupSession<C, R> session() {
-            return new SessionRequester<>(requester, WaitingBytes.SERVICE_BYTES_MAX);
-        }
-
-        @Override
-        public CompletionStage<Outcome<Changes<R>>> changes(C query, Index from, Duration within) {
-            return new Watches<>(requester).changes(query, from, within);
-        }
-
-        @Override
-        public Source<Change<R>, NotUsed> watch(C query, Index from) {
-            return new Watches<>(requester).watch(query, from);
-        }
-
-        @Override
-        public void subscribeServing(ActorRef<ServingState> subscriber) {
-            ref.tell(new GroupMessage.SubscribeServing<>(subscriber));
-        }
+    private static void requireRoom(String name, Map<Codec<?, ?>, ?> known) {
+        if (known.size() < CODECS_MAX) return;
+        throw new IllegalArgumentException(
+                "the group " + name + " was asked for with " + CODECS_MAX + " other codecs: reuse one codec instance");
     }
 }

@@ -243,18 +243,33 @@ public final class StoppedNode implements AutoCloseable {
     public void restore(BackupHeader saved, DataInputStream in, LongConsumer progress)
             throws IOException {
         state();
+        write(id, config, opened, saved, in, progress);
+    }
+
+    /** Like {@link #restore}, for a partition of this node's group. */
+    public void restorePartition(BackupHeader saved, DataInputStream in) throws IOException {
+        GroupReplica partition = new GroupReplica(saved.group(), id.replica());
+        requireRows(database, partition, false);
+        Config own = Journal.configure(config, database, partition.group(), partition.replica());
+        try (StoppedReplica replica = StoppedReplica.open(own, partition.group(), partition.replica())) {
+            replica.state();
+            write(partition, own, replica, saved, in, bytes -> {});
+        }
+    }
+
+    private void write(GroupReplica target, Config settings, StoppedReplica replica, BackupHeader saved, DataInputStream in, LongConsumer progress) throws IOException {
         Snapshot initial = GroupRecovery.asFirstEntry(saved.snapshot(), System.currentTimeMillis());
         BackupHeader header = new BackupHeader(saved.group(), saved.founding(), initial);
         Ownership ownership = hold.lock().<Ownership>map(l -> l).orElse(Ownership.BY_DIRECTORY);
         try {
-            Restoration.write(config, ownership, id, header, in, progress);
+            Restoration.write(settings, ownership, target, header, in, progress);
         } catch (StartupException e) {
             String path = hold.directory().path().toString();
             throw new StartupException(
                     e.getMessage() + "; empty " + path + " before you try again", e);
         }
         String nonce = UUID.randomUUID().toString();
-        opened.tell(new Local.RestoreBackup(nonce, header.founding(), header.snapshot()));
+        replica.tell(new Local.RestoreBackup(nonce, header.founding(), header.snapshot()));
     }
 
     @Override

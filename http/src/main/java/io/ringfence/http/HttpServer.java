@@ -1,5 +1,11 @@
 package io.ringfence.http;
 
+import java.util.function.Function;
+import io.ringfence.http.internal.routes.PartitionRoutes;
+import io.ringfence.http.internal.routes.PartitionSite;
+import io.ringfence.http.internal.status.StatusRoutes;
+
+import io.ringfence.api.internal.Partition;
 import com.typesafe.config.Config;
 import io.ringfence.HostedGroup;
 import io.ringfence.http.internal.message.Problem;
@@ -141,14 +147,22 @@ public final class HttpServer implements AutoCloseable {
             Optional<Peers> peers,
             Map<HostedGroup<?, ?>, Routes> routesOf) {
         List<String> names = groups.stream().map(HostedGroup::name).sorted().toList();
+        HttpSettings settings = HttpSettings.of(config);
         List<OperatedGroup<?, ?>> operated = new ArrayList<>();
-        Map<String, Routes> all = new TreeMap<>();
+        Map<String, Site> all = new TreeMap<>();
         for (HostedGroup<?, ?> group : groups) {
             OperatedGroup<?, ?> each = CurrentGroup.of(group, peers.isPresent());
             operated.add(each);
-            Routes routes =
-                    GroupRoutes.forOperators(
-                            HttpSettings.of(config), group.name(), each, names, metrics);
+            Routes routes = new Routes(group.name());
+            boolean partitioned = group.partitions().isPresent();
+            GroupRoutes.addOperators(settings, each, new StatusRoutes(each, names, partitioned), metrics, routes);
+            group.partitions().ifPresent(hosted -> {
+                new PartitionRoutes(settings, group.name(), hosted).addTo(routes);
+                Function<OperatedGroup<?, ?>, Routes> assembling = partition -> GroupRoutes.forOperators(settings, group.name(), partition, names, metrics);
+                for (int p = 0; p < hosted.count(); p++) {
+                    all.put(Partition.name(group.name(), p), new PartitionSite(group.name(), hosted, p, assembling));
+                }
+            });
             if (Suite.isMachine(group.machine())) {
                 GroupRoutes.addSuite(config, asSuite(each), routes);
             }

@@ -86,7 +86,17 @@ public final class OperatorHttp implements AutoCloseable {
         Map<HostedGroup<?, ?>, Routes> routes = new HashMap<>();
         HttpServer server =
                 HttpServer.ofGroups(config, listening, host.groups(), metrics, peers, routes);
+        String url = advertisedUrl(server, listening, config);
+        host.groups().forEach(group -> group.partitions().ifPresent(all -> all.servedAt(url)));
         return new OperatorHttp(server, new MachineWatches(config, routes));
+    }
+
+    /** Where a backup, or a link on the status page, finds this node's partitions. */
+    private static String advertisedUrl(HttpServer server, HttpListening listening, Config config) {
+        String page = config.getString("ringfence.status.page");
+        if (!page.isEmpty()) return page;
+        boolean everywhere = server.address().getAddress().isAnyLocalAddress();
+        return server.urlAt(everywhere ? config.getString("akka.remote.artery.canonical.hostname") : listening.host());
     }
 
     /**

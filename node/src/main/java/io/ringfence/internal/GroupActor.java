@@ -68,9 +68,6 @@ import java.util.function.Function;
 
 /** The parent of one group's actors on one node. */
 public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
-    /** Clients address the gateway by this actor name: see {@link ClientWire#pathOf}. */
-    private static final String GATEWAY = "door";
-
     private static final String WATCHERS = "watchers";
 
     private final GroupContext shared;
@@ -80,6 +77,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     // Replicas whose release can close sessions. Never shrinks, because nodes are not downgraded.
     private final Set<ReplicaId> canCloseSessions = new HashSet<>();
     private final Refs refs;
+    private final GroupShutdown shutdown;
 
     /** State that all groups of a node share. */
     record Node(DataOwnership data, HostedGroups hosted) {}
@@ -147,9 +145,9 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         context.spawn(
                 ClientGatewayActor.create(
                         refs::takeAll, router, () -> shared.published().fence().isPresent()),
-                GATEWAY,
+                GroupNodes.GATEWAY,
                 sameDispatcher);
-        GroupShutdown shutdown = new GroupShutdown(context.getSystem(), shared, router);
+        this.shutdown = new GroupShutdown(context.getSystem(), shared, router);
         shutdown.endWatches(watchers);
         shutdown.transferLeadership(leadership);
         shutdown.awaitOutcomes();
@@ -207,8 +205,14 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                 .onMessage(MemberArrived.class, this::onMemberArrived)
                 .onMessage(LeaderDiscovered.class, this::onLeaderHeard)
                 .onMessage(LeaderMoved.class, this::onLeaderMoved)
+                .onMessage(GroupActorMessage.Stop.class, m -> onStop())
                 .onSignal(ChildFailed.class, failed -> stopFailed(failed.getCause()))
                 .build();
+    }
+
+    private Behavior<GroupActorMessage> onStop() {
+        shutdown.cancel();
+        return Behaviors.stopped();
     }
 
     private Behavior<GroupActorMessage> onGetRefs(GetRefs m) {
@@ -269,14 +273,14 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     }
 
     private Behavior<GroupActorMessage> onRemoved(Removed m) {
-        if (isStopping()) return this;
+        // The node stops the replica of a partition itself, once the placement table agrees.
+        if (isStopping() || shared.isPartition()) return this;
         getContext().getLog().warn("this replica stops: {}", m.cause());
         return stopReplica(new io.ringfence.Removed(shared.group(), m.cause()), m.cause());
     }
 
     private boolean isStopping() {
-        CoordinatedShutdown shutdown = CoordinatedShutdown.get(getContext().getSystem());
-        return stopped || shutdown.getShutdownReason().isPresent();
+        return stopped || CoordinatedShutdown.get(getContext().getSystem()).getShutdownReason().isPresent();
     }
 
     /** Stops the replica after a permanent error, so that another node can lead. */
@@ -299,7 +303,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
             CoordinatedShutdown.Reason reason, String cause) {
         if (stopped) return this;
         stopped = true;
-        boolean keepsRunning = hosted.ended(shared.group(), reason);
+        boolean keepsRunning = shared.isPartition() || hosted.ended(shared.group(), reason);
         // A removed replica has not failed, so it is not reported if its node is about to stop.
         if (keepsRunning || reason instanceof Poisoned) {
             refs.router().tell(new RouterMessage.Poison(cause));

@@ -1,5 +1,9 @@
 package io.ringfence.internal;
 
+import java.util.ArrayList;
+import java.util.List;
+
+import akka.actor.Cancellable;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
@@ -25,6 +29,7 @@ final class GroupShutdown {
 
     private final CoordinatedShutdown shutdown;
     private final GroupContext shared;
+    private final List<Cancellable> tasks = new ArrayList<>();
     private final ActorRef<RouterMessage> router;
 
     GroupShutdown(ActorSystem<?> system, GroupContext shared, ActorRef<RouterMessage> router) {
@@ -87,6 +92,11 @@ final class GroupShutdown {
     }
 
     private void add(String phase, String what, Supplier<CompletionStage<Done>> task) {
-        shutdown.addTask(phase, "ringfence-" + what + "-of-" + shared.group(), task);
+        tasks.add(shutdown.addCancellableTask(phase, "ringfence-" + what + "-of-" + shared.group(), task));
+    }
+
+    /** The replica stops while its node keeps running. */
+    void cancel() {
+        tasks.forEach(Cancellable::cancel);
     }
 }

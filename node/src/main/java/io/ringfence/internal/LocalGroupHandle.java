@@ -1,5 +1,7 @@
 package io.ringfence.internal;
 
+import io.ringfence.internal.partition.RunningReplica;
+
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -77,13 +79,22 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     private final LocalOutboxes<C, R> outboxes;
     private final GroupActorMessage.Refs refs;
     private final CompletableFuture<?> end;
+    private final ActorRef<GroupActorMessage> actor;
+    private volatile MemberGuard guard = (change, within) -> CompletableFuture.completedFuture(Optional.empty());
     private ActorRef<GroupMessage<C, R>> ref;
+
+    /** Says why a membership change must not be made. */
+    interface MemberGuard {
+        CompletionStage<Optional<Rejection>> whyNot(MemberChange change, Duration within);
+    }
 
     LocalGroupHandle(
             ActorSystem<?> system,
             GroupContext shared,
             StateMachine<?, C, R> machine,
+            ActorRef<GroupActorMessage> actor,
             GroupActorMessage.Refs refs) {
+        this.actor = actor;
         this.system = system;
         this.shared = shared;
         Executor dispatcher =
@@ -207,7 +218,16 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     public CompletionStage<Outcome<Members>> change(
             MemberChange change, Optional<EntryId> ifAt, Duration within) {
         Payload payload = MembersFormat.encode(change, ifAt);
-        return membersRequest(ClientRequest.Kind.CHANGE_MEMBERS, payload, within);
+        Deadline deadline = Deadline.after(within);
+        return guard.whyNot(change, within).thenCompose(why -> why.isPresent() ? Requester.rejected(why.get()) : membersRequest(ClientRequest.Kind.CHANGE_MEMBERS, payload, deadline.left()));
+    }
+
+    void guardMembers(MemberGuard by) {
+        guard = by;
+    }
+
+    RunningReplica<C, R> running() {
+        return new RunningReplica<>(shared, this, actor, refs, requester);
     }
 
     private CompletionStage<Outcome<Members>> membersRequest(

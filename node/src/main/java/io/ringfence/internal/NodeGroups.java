@@ -1,5 +1,18 @@
 package io.ringfence.internal;
 
+import java.util.concurrent.CompletionStage;
+import io.ringfence.internal.partition.NodePartitions;
+import java.util.Optional;
+import io.ringfence.internal.partition.PartitionHost;
+import java.nio.file.Path;
+import akka.pattern.Patterns;
+import io.ringfence.protocol.partition.Placement;
+import io.ringfence.internal.partition.PlacementMachine;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.internal.partition.RunningReplica;
+import java.util.Set;
+import java.util.function.Supplier;
+
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -72,6 +85,9 @@ import java.util.function.LongSupplier;
 public final class NodeGroups {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Nothing else may be done with a replica until its actors have stopped. */
+    private static final Duration STOP_TIMEOUT = Duration.ofDays(1);
+
     /** The dispatcher of all actors on the write path. */
     private static final Props DISPATCHER = DispatcherSelector.fromConfig("ringfence.dispatcher");
 
@@ -127,9 +143,16 @@ public final class NodeGroups {
 
     /** See {@link io.ringfence.Ringfence#init}. */
     public synchronized <S, C, R> GroupHandle<C, R> init(Group<S, C, R> group) {
+        if (EventSourcedMachine.isPartitioned(group.machine())) {
+            throw new IllegalArgumentException("the state machine of " + group.name() + " is Partitioned: call Group.withPartitions, and start it with a ReplicaHost");
+        }
+        return local(group);
+    }
+
+    private <S, C, R> LocalGroupHandle<C, R> local(Group<S, C, R> group) {
         Started<?, ?> before = started.get(group.name());
         if (before != null) return existingHandle(before, group);
-        GroupContext shared = createContext(roster(group), group.machine());
+        GroupContext shared = createContext(roster(group), group.machine(), Optional.empty());
         hosted.started(group.name());
         LocalGroupHandle<C, R> handle = start(group, shared);
         reachability.addGroup(
@@ -139,6 +162,51 @@ public final class NodeGroups {
                 () -> isServed(shared));
         started.put(group.name(), new Started<>(group, handle));
         return handle;
+    }
+
+    /** The group that stores where the partitions of that group are. */
+    public static Group<Placement, PlacementMachine.Request, PlacementMachine.Reply> tableOf(Group<?, ?, ?> partitioned) {
+        return Group.of(partitioned.name(), new PlacementMachine()).withVoters(partitioned.voters());
+    }
+
+    /** Starts the placement table of a group with partitions, and then the partitions. */
+    public synchronized <C, R> NodePartitions<C, R> partitions(Group<?, C, R> group, Path directory, Supplier<String> url) {
+        GroupValidator.check(group, Rosters.of(group, settings.replica(), system.settings().config()), settings.replica(), system.settings().config());
+        TypeProblems.log(group);
+        var table = local(tableOf(group));
+        NodePartitions<C, R> partitions = new NodePartitions<>(new PartitionHost<>(
+                system, (EventSourcedMachine<?, C, ?, R>) group.machine(), group.partitions(), group.voters(), table.running(), new PartitionStarter(),
+                () -> data.current().map(DataOwnership.Held::ownership),
+                meterFactory.with("replica", settings.replica().name(), "group", group.name()), directory, url));
+        table.guardMembers(partitions::whyNot);
+        return partitions;
+    }
+
+    /** Partitions take no part in downing or in the balancing of other groups' leaders. */
+    private final class PartitionStarter implements RunningReplica.Starter {
+        private static final Rejection PLANNED = new Rejection.Failed("the placement table decides on the members of a partition: use ringfence drain");
+
+        /** Each run of a replica needs actors with other paths. */
+        private int runs;
+
+        @Override
+        public <C, R> RunningReplica<C, R> start(StateMachine<?, C, R> machine, Roster roster, Supplier<Set<ReplicaId>> peers) {
+            GroupContext shared;
+            synchronized (NodeGroups.this) {
+                shared = createContext(roster, machine, Optional.of(peers));
+            }
+            hosted.partitionStarted();
+            LocalGroupHandle<C, R> handle = spawn(machine, shared, GroupNodes.nameOf(roster.group()) + "." + ++runs);
+            handle.guardMembers((change, within) -> CompletableFuture.completedFuture(Optional.of(PLANNED)));
+            return handle.running();
+        }
+
+        @Override
+        public CompletionStage<?> stop(RunningReplica<?, ?> replica) {
+            hosted.partitionStopped();
+            return Patterns.gracefulStop(Adapter.toClassic(replica.actor()), STOP_TIMEOUT, new GroupActorMessage.Stop())
+                    .thenRun(() -> meterFactory.removeAll("group", replica.shared().group()));
+        }
     }
 
     private static boolean isFounding(GroupContext shared) {
@@ -164,7 +232,7 @@ public final class NodeGroups {
         return roster;
     }
 
-    private GroupContext createContext(Roster roster, StateMachine<?, ?, ?> machine) {
+    private GroupContext createContext(Roster roster, StateMachine<?, ?, ?> machine, Optional<Supplier<Set<ReplicaId>>> peers) {
         MeterFactory own = meterFactory.with("replica", settings.replica().name());
         if (started.isEmpty()) {
             FailoverGauges.register(meterFactory, FailoverBound.of(system.settings().config()));
@@ -186,7 +254,7 @@ public final class NodeGroups {
                         new Traces(observations, roster.group()),
                         system.settings().config().getBoolean("ringfence.inspector"));
         return new GroupContext(
-                roster, settings, timers, published, metrics, decisions, budget, false);
+                roster, settings, timers, published, metrics, decisions, budget, false, peers);
     }
 
     /** Only event-sourced groups have timers and outboxes, and metrics for them. */
@@ -198,7 +266,7 @@ public final class NodeGroups {
     }
 
     @SuppressWarnings("unchecked") // the machine is the same, and with it the types
-    private static <C, R> GroupHandle<C, R> existingHandle(
+    private static <C, R> LocalGroupHandle<C, R> existingHandle(
             Started<?, ?> before, Group<?, C, R> group) {
         if (!before.group().equals(group)) {
             throw new IllegalArgumentException(
@@ -221,6 +289,13 @@ public final class NodeGroups {
 
     private <S, C, R> LocalGroupHandle<C, R> start(
             StateMachine<S, C, R> stateMachine, GroupContext shared) {
+        LocalGroupHandle<C, R> handle = spawn(stateMachine, shared, GroupNodes.nameOf(shared.group()));
+        balance.tell(new BalanceActor.Started(shared, handle.running().refs().leadership()));
+        SingletonPlaceholder.start(system, shared.group());
+        return handle;
+    }
+
+    private <S, C, R> LocalGroupHandle<C, R> spawn(StateMachine<S, C, R> stateMachine, GroupContext shared, String actorName) {
         int replyBytesMax = settings.replyBytesMax();
         SizeSetting kept =
                 SizeSetting.of(system.settings().config(), "ringfence.watches.kept-size");
@@ -241,12 +316,9 @@ public final class NodeGroups {
                                 ownership -> storage(shared, ownership, sole),
                                 sole,
                                 new GroupActor.Node(data, hosted)),
-                        GroupNodes.nameOf(shared.group()),
+                        actorName,
                         DISPATCHER);
-        GroupActorMessage.Refs refs = awaitRefs(parent);
-        balance.tell(new BalanceActor.Started(shared, refs.leadership()));
-        SingletonPlaceholder.start(system, shared.group());
-        return new LocalGroupHandle<>(system, shared, stateMachine, refs);
+        return new LocalGroupHandle<>(system, shared, stateMachine, parent, awaitRefs(parent));
     }
 
     private Storage storage(GroupContext shared, Ownership ownership, SoleOwnership sole) {

@@ -121,7 +121,7 @@ public final class Journal {
     }
 
     /** The database that {@link #configure} put into a configuration. */
-    static Database database(Config config) {
+    public static Database database(Config config) {
         Config pool = config.getConfig(POOL);
         String files = config.getString(FILES);
         return new Database(

@@ -1,5 +1,10 @@
 package io.ringfence.spring;
 
+import io.ringfence.HostedPartitions;
+import java.util.function.IntSupplier;
+import io.ringfence.api.Partitioned;
+import io.ringfence.persistence.StartupException;
+
 import io.ringfence.Group;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
@@ -22,23 +27,33 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
                 .toList();
     }
 
-    Group<?, ?, ?> group(String name) {
+    boolean isPartitioned(String name) {
+        return Partitioned.class.isAssignableFrom(typeOf(name).toClass());
+    }
+
+    /** {@code partitions} is asked only for a state machine that is {@link Partitioned}. */
+    Group<?, ?, ?> group(String name, IntSupplier partitions) {
         Object machine = beans.getBean(name);
+        if (machine instanceof Partitioned<?, ?, ?, ?> keyed) {
+            if (isPartitioned(name)) return Group.of(name, keyed).withPartitions(partitions.getAsInt());
+            throw new StartupException("declare the bean " + name + " with its own class, or as Partitioned");
+        }
         return machine instanceof EventSourced<?, ?, ?, ?> sourced
                 ? Group.of(name, sourced)
                 : Group.of(name, (StateMachine<?, ?, ?>) machine);
     }
 
     /**
-     * Defines a {@link HostedGroup} with the types of each state machine, without creating a bean
+     * Defines a {@link HostedGroup} or {@link HostedPartitions} with the types of each state machine, without creating a bean
      * yet.
      */
     void defineClients() {
         for (String name : names()) {
-            RootBeanDefinition client = new RootBeanDefinition(HostedGroup.class);
-            client.setTargetType(clientType(typeOf(name)));
+            Class<?> type = isPartitioned(name) ? HostedPartitions.class : HostedGroup.class;
+            RootBeanDefinition client = new RootBeanDefinition(type);
+            client.setTargetType(clientType(type, typeOf(name)));
             client.setDependsOn(RingfenceAutoConfiguration.HOST);
-            client.setInstanceSupplier(() -> hosted(name));
+            client.setInstanceSupplier(() -> isPartitioned(name) ? hosted(name).partitions().orElseThrow() : hosted(name));
             ((BeanDefinitionRegistry) beans).registerBeanDefinition(name + "Group", client);
         }
     }
@@ -51,11 +66,11 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
                 .orElseThrow();
     }
 
-    private static ResolvableType clientType(ResolvableType machine) {
+    private static ResolvableType clientType(Class<?> client, ResolvableType machine) {
         boolean sourced = EventSourced.class.isAssignableFrom(machine.toClass());
         ResolvableType declared = machine.as(sourced ? EventSourced.class : StateMachine.class);
         return ResolvableType.forClassWithGenerics(
-                HostedGroup.class, declared.getGeneric(1), declared.getGeneric(sourced ? 3 : 2));
+                client, declared.getGeneric(1), declared.getGeneric(sourced ? 3 : 2));
     }
 
     /** With the type arguments that a bean's method declares. */

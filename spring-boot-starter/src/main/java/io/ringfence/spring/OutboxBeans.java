@@ -1,5 +1,7 @@
 package io.ringfence.spring;
 
+import io.ringfence.HostedPartitions;
+
 import io.ringfence.HostedGroup;
 import io.ringfence.Registration;
 import io.ringfence.api.EventSourced;
@@ -46,8 +48,9 @@ final class OutboxBeans implements SmartLifecycle {
     private <E, C, R> Registration deliver(String group, Outbox<E, C> outbox) {
         EventSourced<?, C, E, R> machine =
                 (EventSourced<?, C, E, R>) machines.beans().getBean(group);
-        return ((HostedGroup<C, R>) machines.hosted(group))
-                .deliver(machine, inSpringTransactions(outbox));
+        HostedGroup<C, R> hosted = (HostedGroup<C, R>) machines.hosted(group);
+        Outbox<E, C> handler = inSpringTransactions(outbox);
+        return hosted.partitions().map(all -> ((HostedPartitions<C, R>) all).deliver(machine, handler)).orElseGet(() -> hosted.deliver(machine, handler));
     }
 
     @SuppressWarnings("unchecked") // the result of "in" is the same kind of handler

@@ -38,7 +38,8 @@ import org.springframework.core.env.Environment;
  * the bean's name. It defines these beans:
  *
  * <ul>
- *   <li>a {@code HostedGroup} for each state machine, with the types of its commands and replies;
+ *   <li>a {@code HostedGroup} for each state machine, with the types of its commands and replies,
+ *       or {@code HostedPartitions} for one that is {@code Partitioned};
  *   <li>the {@link ReplicaHost}, and an {@link OperatorHttp} with the status page;
  *   <li>the health indicator {@code ringfence}, if the application has the actuator.
  * </ul>
@@ -123,7 +124,7 @@ public final class RingfenceAutoConfiguration {
         private static ReplicaSetup<?, ?> setup(StarterNode node, MachineBeans machines) {
             ReplicaSetup<?, ?> setup = null;
             for (String name : machines.names()) {
-                Group<?, ?, ?> group = machines.group(name).withVoters(node.voters());
+                Group<?, ?, ?> group = machines.group(name, node::partitions).withVoters(node.voters());
                 setup = setup == null ? node.setup(group) : setup.withGroup(group);
             }
             return setup;

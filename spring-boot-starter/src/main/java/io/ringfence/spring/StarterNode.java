@@ -31,6 +31,8 @@ final class StarterNode implements AutoCloseable {
     private static final String SEEDS = "akka.cluster.seed-nodes";
     private static final String ADDRESS = "akka.remote.artery.canonical.";
 
+    private static final int TEMPORARY_PARTITIONS = 3;
+
     /** What a temporary node does not take from the application. */
     private static final List<String> OF_THE_DEPLOYMENT =
             List.of(
@@ -134,6 +136,14 @@ final class StarterNode implements AutoCloseable {
                         ? given.getInt(ADDRESS + "port")
                         : node.getInt("port");
         return new HostPort(host(), port).toString();
+    }
+
+    /** There is no default for a deployment, because the number can never change. */
+    int partitions() {
+        int count = node.getInt("partitions");
+        if (count != 0) return count;
+        if (temporary.isPresent()) return TEMPORARY_PARTITIONS;
+        throw new StartupException("set ringfence.node.partitions to the number of partitions: about twice the most nodes that you expect. It can never change");
     }
 
     List<String> voters() {

@@ -1,5 +1,7 @@
 package io.ringfence.testkit;
 
+import java.util.stream.Stream;
+
 import static java.util.Objects.requireNonNull;
 
 import io.ringfence.api.Codec;
@@ -50,11 +52,12 @@ final class Leaders<S, C, E, R> {
      * A leader's speculative state.
      *
      * @param aheadMillis how far its clock was advanced to reach timers
+     * @param messages the commands that its decisions have sent, which it receives itself
      */
-    private record Speculative<S>(S state, PendingEffects timers, long aheadMillis) {}
+    private record Speculative<S>(S state, PendingEffects timers, long aheadMillis, List<Object> messages) {}
 
     private Speculative<S> start(S state) {
-        return new Speculative<>(state, PendingEffects.NONE, 0);
+        return new Speculative<>(state, PendingEffects.NONE, 0, List.of());
     }
 
     /** The state machine as the followers run it, with the events that were decided here. */
@@ -81,15 +84,24 @@ final class Leaders<S, C, E, R> {
             Speculative<S> before, List<LogEntry> commands, List<LogEntry> log) {
         Speculative<S> ahead = before;
         for (LogEntry command : commands) {
-            ahead = decide(fire(jump(ahead, command), command, log), command, log);
+            ahead = receive(fire(jump(ahead, command), command, log), command, log);
+            ahead = decide(ahead, command, clients.command(ahead.state(), command.seed(), command.number()), log);
         }
+        return ahead;
+    }
+
+    /** Decides on the messages in flight, so that their events are checked too. */
+    @SuppressWarnings("unchecked") // a state machine sends its own commands
+    private Speculative<S> receive(Speculative<S> before, LogEntry input, List<LogEntry> log) {
+        Speculative<S> ahead = new Speculative<>(before.state(), before.timers(), before.aheadMillis(), List.of());
+        for (Object message : before.messages().stream().limit(FIRINGS_MAX).toList()) ahead = decide(ahead, input, (C) message, log);
         return ahead;
     }
 
     private Speculative<S> jump(Speculative<S> ahead, LogEntry input) {
         long until = ahead.timers().nextTimerMillis() - context(ahead, input).timeMillis();
         if (input.number() % JUMP_EVERY != 0 || until <= 0 || until > JUMP_MILLIS_MAX) return ahead;
-        return new Speculative<>(ahead.state(), ahead.timers(), ahead.aheadMillis() + until);
+        return new Speculative<>(ahead.state(), ahead.timers(), ahead.aheadMillis() + until, ahead.messages());
     }
 
     private static Context context(Speculative<?> ahead, LogEntry input) {
@@ -121,7 +133,7 @@ final class Leaders<S, C, E, R> {
             ahead =
                     after(
                             ahead,
-                            after,
+                            after, decision,
                             DecisionEffects.of(decision).firing(key, context.timeMillis()));
         }
         return ahead;
@@ -136,16 +148,16 @@ final class Leaders<S, C, E, R> {
     }
 
     /** Omits the events, so that no outbox fills up. */
-    private Speculative<S> after(Speculative<S> before, S state, EntryEffects effects) {
+    private Speculative<S> after(Speculative<S> before, S state, Decision<E, R> decision, EntryEffects effects) {
         return new Speculative<>(
                 state,
                 before.timers().after(EntryId.ZERO, 0, List.of(), effects),
-                before.aheadMillis());
+                before.aheadMillis(),
+                Stream.concat(before.messages().stream(), decision.effects().messages().stream()).toList());
     }
 
-    private Speculative<S> decide(Speculative<S> ahead, LogEntry input, List<LogEntry> log) {
+    private Speculative<S> decide(Speculative<S> ahead, LogEntry input, C original, List<LogEntry> log) {
         S state = ahead.state();
-        C original = clients.command(state, input.seed(), input.number());
         C command = RoundTrip.ofCommands(codec).require(input, original);
         EntryCheck.Given<S> given = states.given(state, input);
         checkQuery(given);
@@ -165,7 +177,7 @@ final class Leaders<S, C, E, R> {
                 after.isPresent() ? Property.STATE_IS_KEPT : Property.EXCEPTIONS_CHANGE_NOTHING);
         if (after.isEmpty()) return ahead;
         log.addAll(entries);
-        return after(ahead, after.get(), DecisionEffects.of(decision.get()));
+        return after(ahead, after.get(), decision.get(), DecisionEffects.of(decision.get()));
     }
 
     /** Query results are not compared: like decisions, they may depend on a clock. */

@@ -1,5 +1,9 @@
 package io.ringfence.testkit;
 
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.Partitioned;
+import java.util.function.Predicate;
+
 import io.ringfence.api.internal.TypeCheck;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +39,10 @@ import java.util.random.RandomGenerator;
  * does on a leader, and may read a clock for that. The checks above then apply to its events. Its
  * timers fire too: the clock jumps to the next one now and then, and the check fails if {@code
  * onTimer} throws.
+ *
+ * <p>A {@link Partitioned} state machine also runs in one and in several partitions, with delayed
+ * and reordered messages. The check fails if a message throws, if messages never end, or if the
+ * {@link #invariant} is broken.
  *
  * <p>The generator need not produce unusual values. The check first reports types that the JSON
  * codecs cannot handle. It then varies the generated commands and queries field by field: long,
@@ -79,12 +87,16 @@ public final class MachineCheck<S, C, R> {
     /** The kinds that need not be reached; empty if a gap is only reported. */
     private final Optional<List<Class<?>>> exempt;
 
+    private final Optional<Predicate<List<S>>> invariant;
+
     private MachineCheck(
             Function<Generators<C>, CheckSuite<C>> machine,
             Generators<C> clients,
             int seeds,
             Optional<HistoryFolder> history,
-            Optional<List<Class<?>>> exempt) {
+            Optional<List<Class<?>>> exempt,
+            Optional<Predicate<List<S>>> invariant) {
+        this.invariant = invariant;
         this.exempt = exempt;
         this.machine = machine;
         this.clients = clients;
@@ -124,6 +136,7 @@ public final class MachineCheck<S, C, R> {
                         new Generators<>(commands, Optional.empty()),
                         DEFAULT_SEEDS,
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
     }
 
@@ -150,7 +163,7 @@ public final class MachineCheck<S, C, R> {
                             Optional.empty());
             MachineCheck<S, C, R> plain = commands(random -> null);
             return new MachineCheck<>(
-                    plain.machine, generators, plain.seeds, plain.history, plain.exempt);
+                    plain.machine, generators, plain.seeds, plain.history, plain.exempt, plain.invariant);
         }
     }
 
@@ -165,12 +178,12 @@ public final class MachineCheck<S, C, R> {
                 new Generators<>(clients.commands(), clients.usesState(), Optional.of(queries)),
                 seeds,
                 history,
-                exempt);
+                exempt, invariant);
     }
 
     /** Returns a check with this many simulation runs. The default is 10. */
     public MachineCheck<S, C, R> seeds(int count) {
-        return new MachineCheck<>(machine, clients, count, history, exempt);
+        return new MachineCheck<>(machine, clients, count, history, exempt, invariant);
     }
 
     /**
@@ -180,7 +193,18 @@ public final class MachineCheck<S, C, R> {
      * @param except kinds that need not be reached, such as events that only earlier releases wrote
      */
     public MachineCheck<S, C, R> requireAllKinds(Class<?>... except) {
-        return new MachineCheck<>(machine, clients, seeds, history, Optional.of(List.of(except)));
+        return new MachineCheck<>(machine, clients, seeds, history, Optional.of(List.of(except)), invariant);
+    }
+
+    /**
+     * Returns a check of a {@link Partitioned} state machine that also tests the states of all
+     * partitions, whenever no message is in flight. The generator should then return only the
+     * commands of clients, and none that only decisions send.
+     *
+     * @param holds may also throw an {@link AssertionError}
+     */
+    public MachineCheck<S, C, R> invariant(Predicate<List<S>> holds) {
+        return new MachineCheck<>(machine, clients, seeds, history, exempt, Optional.of(holds));
     }
 
     /**
@@ -210,7 +234,7 @@ public final class MachineCheck<S, C, R> {
     }
 
     MachineCheck<S, C, R> history(HistoryFolder folder) {
-        return new MachineCheck<>(machine, clients, seeds, Optional.of(folder), exempt);
+        return new MachineCheck<>(machine, clients, seeds, Optional.of(folder), exempt, invariant);
     }
 
     /**
@@ -239,7 +263,11 @@ public final class MachineCheck<S, C, R> {
         CheckSuite<C> suite = machine.apply(clients.reportingTo(coverage));
         List<String> problems = TypeCheck.problems(suite.machine());
         if (!problems.isEmpty()) throw Violation.ofTypes(problems);
-        for (long seed = first; seed <= last; seed++) suite.check(seed);
+        Optional<MessagesCheck<S, C, ?, R>> messages = messages(suite, coverage);
+        for (long seed = first; seed <= last; seed++) {
+            suite.check(seed);
+            if (messages.isPresent()) messages.get().check(seed);
+        }
         for (long seed = first; seed <= last; seed++) {
             Watchdog.DEFAULT.run(new VariedCheck<>(suite.machine(), clients, seed));
         }
@@ -247,6 +275,15 @@ public final class MachineCheck<S, C, R> {
         if (only == 0) report(coverage, suite);
         suite.checkJvms();
         history.ifPresent(suite::checkHistory);
+    }
+
+    @SuppressWarnings("unchecked") // the suite has the state machine of this check
+    private Optional<MessagesCheck<S, C, ?, R>> messages(CheckSuite<C> suite, Coverage coverage) {
+        if (suite.machine() instanceof EventSourcedMachine<?, ?, ?, ?> sourced && sourced.definition() instanceof Partitioned<?, ?, ?, ?> keyed) {
+            return Optional.of(new MessagesCheck<>((Partitioned<S, C, ?, R>) keyed, clients, invariant.orElse(states -> true), coverage::command));
+        }
+        if (invariant.isEmpty()) return Optional.empty();
+        throw new IllegalStateException("an invariant needs a state machine that implements Partitioned");
     }
 
     private void report(Coverage coverage, CheckSuite<C> suite) {

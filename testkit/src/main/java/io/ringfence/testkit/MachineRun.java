@@ -1,5 +1,8 @@
 package io.ringfence.testkit;
 
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.api.Partitioned;
+
 import io.ringfence.api.Context;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
@@ -56,8 +59,9 @@ public final class MachineRun<S, C, E, R> {
     private long index;
     private int version;
 
-    private MachineRun(EventSourced<S, C, E, R> definition, Instant start) {
-        this.machine = new EventSourcedMachine<>(definition);
+    MachineRun(EventSourcedMachine<S, C, E, R> machine, Instant start) {
+        EventSourced<S, C, E, R> definition = machine.definition();
+        this.machine = machine;
         this.guard = machine.guard(false);
         this.state = definition.empty();
         this.nowMillis = start.toEpochMilli();
@@ -70,7 +74,12 @@ public final class MachineRun<S, C, E, R> {
 
     public static <S, C, E, R> MachineRun<S, C, E, R> of(
             EventSourced<S, C, E, R> machine, Instant start) {
-        return new MachineRun<>(machine, start);
+        return new MachineRun<>(new EventSourcedMachine<>(machine), start);
+    }
+
+    /** Runs a state machine in that many partitions, which send commands to each other. */
+    public static <S, C, E, R> PartitionedRun<S, C, E, R> partitioned(Partitioned<S, C, E, R> machine, int partitions) {
+        return new PartitionedRun<>(machine, partitions);
     }
 
     /** Sets {@link Context#version}, as during an upgrade. The default is the latest version. */
@@ -193,14 +202,46 @@ public final class MachineRun<S, C, E, R> {
             if (command.isPresent()) {
                 decide(command.get(), each.metadata(), result -> result.acknowledging(done));
             } else {
-                effects =
-                        effects.after(
-                                each.id().entry(),
-                                nowMillis,
-                                List.of(),
-                                EntryEffects.NONE.acknowledging(done));
+                acknowledge(done);
             }
         }
+    }
+
+    private void acknowledge(Acknowledgement done) {
+        effects = effects.after(done.upTo().entry(), nowMillis, List.of(), EntryEffects.NONE.acknowledging(done));
+    }
+
+    /** The commands that wait for that partition, in order. */
+    List<C> messagesTo(int partition) {
+        List<C> all = new ArrayList<>();
+        effects.outbox(Envelope.outboxTo(partition)).events().forEach(each -> all.add(command(each)));
+        return all;
+    }
+
+    /** The oldest of {@link #messagesTo}. */
+    C nextTo(int partition) {
+        return command(effects.outbox(Envelope.outboxTo(partition)).oldest().orElseThrow());
+    }
+
+    /** The partitions for which commands wait, in order. */
+    List<Integer> receivers() {
+        return effects.outboxes().entrySet().stream()
+                .filter(each -> Envelope.isToPartition(each.getKey()) && !each.getValue().isEmpty())
+                .map(each -> Envelope.receiverOf(each.getKey()))
+                .sorted()
+                .toList();
+    }
+
+    private C command(OutboxEvent message) {
+        return machine.codec().decodeCommand(message.event().toByteArray());
+    }
+
+    /** Lets that partition decide on the oldest command for it, which stays if that throws. */
+    void deliverTo(int partition, MachineRun<S, C, E, R> receiver) {
+        String outbox = Envelope.outboxTo(partition);
+        OutboxEvent next = effects.outbox(outbox).oldest().orElseThrow();
+        receiver.decide(command(next), next.metadata(), UnaryOperator.identity());
+        acknowledge(new Acknowledgement(outbox, next.id()));
     }
 
     /** Restores the state from a snapshot of it, as after a restart. */

@@ -58,6 +58,14 @@ enum Property {
             "every timer fires",
             "a group would postpone this timer for ever: handle its key in onTimer, or cancel the"
                     + " timer"),
+    COMMANDS_HAVE_KEYS("every command has a key", ""),
+    MESSAGES_ARE_DECIDED(
+            "no message throws",
+            "a partition would park it as a dead letter: decide on a refusal, and send something back"),
+    MESSAGES_END("messages end", "do two decisions send commands to each other for ever?"),
+    INVARIANT_HOLDS(
+            "the invariant holds when no message is in flight",
+            "messages from different partitions arrive in any order, and after later commands"),
     EVENTS_SURVIVE("an event survives its codec", Property.LOSSLESS),
     EVENTS_REPEATABLE(
             "the same event on the same state gives the same result",

@@ -33,6 +33,11 @@ final class Violation extends RuntimeException {
         return new Violation(property.ofEvents(), seed, how).causedBy(this);
     }
 
+    /** A violation that no single entry causes. */
+    static Violation ofRun(Property property, long seed, String how) {
+        return new Violation(property, seed, how);
+    }
+
     /** A violation that does not depend on any command. */
     static Violation ofTypes(List<String> problems) {
         return new Violation(Property.TYPES_WORK, 0, String.join("\n  ", problems));

@@ -1,5 +1,9 @@
 package io.ringfence.api.internal;
 
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.api.Partitioned;
+import io.ringfence.protocol.effects.Sent;
+
 import static java.util.Objects.requireNonNull;
 
 import io.ringfence.api.Applied;
@@ -33,16 +37,22 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     private final EventCodec<E> events;
     private final SnapshotCodec<S> snapshots;
     private final int format;
+    private final Partition partition;
 
     /** This state machine in each data format. */
     private final List<EventSourcedMachine<S, C, E, R>> formats;
 
     /** Uses the state machine's own codecs, which write the current data format. */
     public EventSourcedMachine(EventSourced<S, C, E, R> definition) {
+        this(definition, definition.codec(), definition.events(), definition.snapshots(), Partition.WHOLE);
+    }
+
+    private EventSourcedMachine(EventSourced<S, C, E, R> definition, Codec<C, R> codec, EventCodec<E> events, SnapshotCodec<S> snapshots, Partition partition) {
         this.definition = definition;
-        this.codec = definition.codec();
-        this.events = definition.events();
-        this.snapshots = definition.snapshots();
+        this.codec = codec;
+        this.events = events;
+        this.snapshots = snapshots;
+        this.partition = partition;
         this.format = DataFormat.CURRENT;
         this.formats = new ArrayList<>();
         for (int each = DataFormat.FIRST; each <= DataFormat.CURRENT; each++) {
@@ -56,7 +66,23 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         this.events = DataFormat.in(format, given.events);
         this.snapshots = DataFormat.in(format, given.snapshots);
         this.format = format;
+        this.partition = given.partition;
         this.formats = given.formats;
+    }
+
+    /** The same state machine for one partition. It shares the codecs with this one. */
+    public EventSourcedMachine<S, C, E, R> in(Partition one) {
+        return new EventSourcedMachine<>(definition, codec, events, snapshots, one);
+    }
+
+    public static boolean isPartitioned(StateMachine<?, ?, ?> machine) {
+        return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced && sourced.definition instanceof Partitioned;
+    }
+
+    /** Throws {@link IllegalArgumentException} unless the state machine is {@link Partitioned}. */
+    public String key(C command) {
+        if (definition instanceof Partitioned<S, C, E, R> keyed) return keyed.key(command);
+        throw new IllegalArgumentException("only a state machine that implements Partitioned can send commands");
     }
 
     /** Returns the machine with its event type, if it wraps the given definition. */
@@ -102,6 +128,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
      * that this method throws rejects the command.
      */
     public EncodedDecision<S> decide(S state, Context context, C command, MutationGuard guard) {
+        if (partition.count() > 1) partition.requireOwn(key(command));
         Decision<E, R> decision =
                 guard.call(
                         "decide", state, command, () -> definition.decide(state, context, command));
@@ -156,7 +183,23 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
                 Optional.empty(),
                 after,
                 decoded,
-                DecisionEffects.of(decision));
+                effects(decision));
+    }
+
+    @SuppressWarnings("unchecked") // a value of another type fails in the key function
+    private EntryEffects effects(Decision<E, R> decision) {
+        EntryEffects effects = DecisionEffects.of(decision);
+        if (decision.effects().messages().isEmpty()) return effects;
+        List<Sent> sent = new ArrayList<>();
+        for (Object each : decision.effects().messages()) {
+            int receiver = Partition.of(key((C) each), partition.count());
+            try {
+                sent.add(Sent.to(receiver, Payload.wrap(codec.encodeCommand((C) each))));
+            } catch (Throwable e) {
+                throw failure("the command " + each.getClass().getName() + " cannot be sent", e);
+            }
+        }
+        return effects.sending(sent);
     }
 
     private Payload encode(E event) {

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param scheduled each replaces the timer with its key
  * @param outboxes each gets all events of the entry
  * @param origin makes the keys of these events unique across groups; 0 if they have none
+ * @param sent the commands for partitions; only from {@link #TRACKING_FORMAT} on
  */
 public record EntryEffects(
         Optional<String> fired,
@@ -19,7 +20,8 @@ public record EntryEffects(
         List<String> cancelled,
         List<ScheduledTimer> scheduled,
         List<String> outboxes,
-        long origin) {
+        long origin,
+        List<Sent> sent) {
     /** The data format that must be active before an entry has effects (ADR 0056). */
     public static final int FORMAT = 2;
 
@@ -34,6 +36,12 @@ public record EntryEffects(
         cancelled = List.copyOf(cancelled);
         scheduled = List.copyOf(scheduled);
         outboxes = List.copyOf(outboxes);
+        sent = List.copyOf(sent);
+    }
+
+    /** Without messages. */
+    public EntryEffects(Optional<String> fired, Optional<Acknowledgement> acknowledged, List<String> cancelled, List<ScheduledTimer> scheduled, List<String> outboxes, long origin) {
+        this(fired, acknowledged, cancelled, scheduled, outboxes, origin, List.of());
     }
 
     /** The effects that a state machine can decide on. */
@@ -50,12 +58,16 @@ public record EntryEffects(
     public EntryEffects firing(String key, long nowMillis) {
         List<ScheduledTimer> later =
                 scheduled.stream().map(timer -> timer.notBefore(nowMillis + 1)).toList();
-        return new EntryEffects(Optional.of(key), acknowledged, cancelled, later, outboxes, origin);
+        return new EntryEffects(Optional.of(key), acknowledged, cancelled, later, outboxes, origin, sent);
     }
 
     public EntryEffects acknowledging(Acknowledgement acknowledgement) {
         return new EntryEffects(
-                fired, Optional.of(acknowledgement), cancelled, scheduled, outboxes, origin);
+                fired, Optional.of(acknowledgement), cancelled, scheduled, outboxes, origin, sent);
+    }
+
+    public EntryEffects sending(List<Sent> commands) {
+        return new EntryEffects(fired, acknowledged, cancelled, scheduled, outboxes, origin, commands);
     }
 
     /**
@@ -66,7 +78,7 @@ public record EntryEffects(
             return acknowledged.map(a -> acknowledging(a.untracked())).orElse(this);
         }
         if (outboxes.isEmpty()) return this;
-        return new EntryEffects(fired, acknowledged, cancelled, scheduled, outboxes, leaderOrigin);
+        return new EntryEffects(fired, acknowledged, cancelled, scheduled, outboxes, leaderOrigin, sent);
     }
 
     public boolean isEmpty() {
@@ -74,7 +86,8 @@ public record EntryEffects(
                 && acknowledged.isEmpty()
                 && cancelled.isEmpty()
                 && scheduled.isEmpty()
-                && outboxes.isEmpty();
+                && outboxes.isEmpty()
+ && sent.isEmpty();
     }
 
     /** A bound on the bytes in an entry; 0 without effects. Snapshot positions depend on it. */
@@ -85,6 +98,10 @@ public record EntryEffects(
         for (String key : cancelled) bytes += sizeBytes(key);
         for (ScheduledTimer timer : scheduled) bytes += sizeBytes(timer.key());
         for (String outbox : outboxes) bytes += sizeBytes(outbox);
+        for (Sent each : sent) {
+            String error = each.failure().map(DeadLetter.Cause::error).orElse("");
+            bytes += sizeBytes(each.outbox() + error) + each.command().size();
+        }
         return bytes;
     }
 

@@ -18,6 +18,9 @@ public record Metadata(TreePMap<String, String> values) {
     /** The limit for all keys and values together. */
     public static final int CHARS_MAX = 2_048;
 
+    /** The key of an {@link Envelope}, which no client may use. */
+    static final String ENVELOPE = "ringfence.message";
+
     private static final int PAIR_BYTES = 32;
 
     /**
@@ -42,6 +45,9 @@ public record Metadata(TreePMap<String, String> values) {
     private static void check(String key, String value) {
         if (key == null || value == null) {
             throw new IllegalArgumentException("the metadata contains null");
+        }
+        if (key.equals(ENVELOPE)) {
+            throw new IllegalArgumentException("the metadata key " + ENVELOPE + " is reserved");
         }
         if ((key + " " + value)
                 .codePoints()

@@ -107,6 +107,10 @@ public final class OutboxQueue {
         return events.isEmpty() ? Optional.empty() : Optional.of(events.firstEntry().getValue());
     }
 
+    public Optional<OutboxEvent> newest() {
+        return events.isEmpty() ? Optional.empty() : Optional.of(events.lastEntry().getValue());
+    }
+
     public Collection<OutboxEvent> events() {
         return events.values();
     }
@@ -122,6 +126,10 @@ public final class OutboxQueue {
 
     public Optional<DeadLetter> deadLetter(EventId id) {
         return Optional.ofNullable(dead.get(id));
+    }
+
+    public Optional<DeadLetter> deadLetterAfter(EventId id) {
+        return Optional.ofNullable(dead.higherKey(id)).map(dead::get);
     }
 
     /** Whether it has neither waiting events nor dead letters. */

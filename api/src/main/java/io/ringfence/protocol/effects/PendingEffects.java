@@ -58,6 +58,9 @@ public final class PendingEffects {
         }
         for (String key : effects.cancelled()) next = next.withoutTimer(key);
         for (ScheduledTimer timer : effects.scheduled()) next = next.with(timer);
+        for (int i = 0; i < effects.sent().size(); i++) {
+            next = next.with(effects.sent().get(i), new EventId(entry, i), stampMillis, metadata);
+        }
         if (effects.outboxes().isEmpty()) return next;
         for (int i = 0; i < events.size(); i++) {
             // A slice would keep the bytes of other entries in the heap.
@@ -118,6 +121,13 @@ public final class PendingEffects {
         return with(outbox, outbox(outbox).plus(letter));
     }
 
+    private PendingEffects with(Sent sent, EventId id, long stampMillis, Metadata metadata) {
+        Payload copy = Payload.wrap(sent.command().toByteArray());
+        OutboxEvent message = new OutboxEvent(id, stampMillis, copy, 0, metadata);
+        if (sent.failure().isEmpty()) return with(sent.outbox(), message);
+        return with(sent.outbox(), new DeadLetter(message, id.entry(), stampMillis, sent.failure().get()));
+    }
+
     private PendingEffects with(String name, OutboxQueue outbox) {
         return new PendingEffects(byKey, byTime, outboxes.plus(name, outbox), written, timerBytes);
     }
@@ -132,7 +142,7 @@ public final class PendingEffects {
                 existing,
                 effects.scheduled(),
                 effects.outboxes(),
-                effects.origin());
+                effects.origin(), effects.sent());
     }
 
     /** In the order in which they fire. */

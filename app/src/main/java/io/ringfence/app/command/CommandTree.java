@@ -1,5 +1,7 @@
 package io.ringfence.app.command;
 
+import io.ringfence.app.command.admin.PartitionCommands;
+
 import io.ringfence.app.command.admin.BackupCommand;
 import io.ringfence.app.command.admin.GroupCommands;
 import io.ringfence.app.command.admin.InspectCommands;
@@ -73,6 +75,8 @@ final class CommandTree {
                     Map.entry("member promote", MemberCommands.Promote.class),
                     Map.entry("member remove", MemberCommands.Remove.class),
                     Map.entry("member replace", MemberCommands.Replace.class),
+                    Map.entry("partitions", PartitionCommands.Show.class),
+                    Map.entry("drain", PartitionCommands.Drain.class),
                     Map.entry("outbox", OutboxCommands.class),
                     Map.entry("outbox list", OutboxCommands.ListAll.class),
                     Map.entry("outbox skip", OutboxCommands.Skip.class),

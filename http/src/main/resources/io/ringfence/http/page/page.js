@@ -5,6 +5,7 @@ import { showClocks } from "./clocks.js";
 import { showDetails } from "./details.js";
 import { showEffects } from "./effects.js";
 import { showInspector } from "./inspector.js";
+import { findKeys, showPartitions } from "./partitions.js";
 import { gauge, note, parse, showCharts } from "./charts.js";
 import * as token from "./token.js";
 
@@ -37,7 +38,8 @@ async function ask() {
     read("v1/status").then(a => a.json()),
     read("metrics").then(a => a.text())]);
   const commits = cluster.replicas.filter(r => r.reachable).map(r => r.commitIndex);
-  return { cluster, status, sample: {
+  const placement = status.partitioned ? await (await read("v1/partitions")).json() : null;
+  return { cluster, status, placement, sample: {
     at: performance.now(), commit: Math.max(0, ...commits), metrics: parse(metrics) } };
 }
 
@@ -72,8 +74,17 @@ function showGroups(names, shown) {
     : el("a", { href: ROOT + "groups/" + name + "/" }, name)));
 }
 
-function showHead({ cluster, status }, sinceMillis) {
-  const { health, replicas } = cluster;
+/** The health of the partitions, and that of their placement table if it has a problem. */
+function healthOf(table, placement) {
+  if (!placement) return table;
+  if (table.state === "healthy" || placement.health.state !== "healthy") return placement.health;
+  return { state: "degraded",
+    summary: placement.health.summary + ". Placement table: " + table.summary };
+}
+
+function showHead({ cluster, status, placement }, sinceMillis) {
+  const { replicas } = cluster;
+  const health = healthOf(cluster.health, placement);
   const old = sinceMillis > OLD_MILLIS;
   document.title = health.summary + " – " + cluster.group;
   setText("group", cluster.group ?? "");
@@ -99,6 +110,7 @@ function show() {
   if (known === null) return;
   const { cluster, status, sample } = known;
   showHead(known, sinceMillis);
+  showPartitions(known.placement, ROOT);
   showReplicas(cluster, status.replica, sinceMillis);
   showEffects(cluster.replicas);
   showInspector(status);
@@ -139,5 +151,6 @@ async function go() {
   }
 }
 
+findKeys(read, ROOT);
 setInterval(() => { if (trouble !== null) show(); }, EVERY_MILLIS);
 go();

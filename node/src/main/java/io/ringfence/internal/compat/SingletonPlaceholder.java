@@ -31,15 +31,15 @@ public final class SingletonPlaceholder {
         ClusterSingleton.get(system)
                 .init(
                         SingletonActor.of(idle, "ringfence-leader-" + group)
-                                .withSettings(leaderSettings(system))
+                                .withSettings(harmlessTwice(system).withRole(RingfenceConfig.ROLE))
                                 .withStopMessage(new LeaderMessage.Stop()));
     }
 
     /**
-     * Ignores the application's removal margin and lease for singletons. Two placeholders at once
+     * Ignores the application's removal margin and lease for singletons. Two instances at once
      * are harmless, and waiting would delay a leaving node.
      */
-    private static ClusterSingletonSettings leaderSettings(ActorSystem<?> system) {
+    public static ClusterSingletonSettings harmlessTwice(ActorSystem<?> system) {
         ClusterSingletonSettings all = ClusterSingletonSettings.create(system);
         return new ClusterSingletonSettings(
                         all.role(),
@@ -50,7 +50,6 @@ public final class SingletonPlaceholder {
                         all.bufferSize(),
                         Option.empty())
                 .withRemovalMargin(REMOVAL_MARGIN)
-                .withHandoverRetryInterval(HAND_OVER_RETRY)
-                .withRole(RingfenceConfig.ROLE);
+                .withHandoverRetryInterval(HAND_OVER_RETRY);
     }
 }

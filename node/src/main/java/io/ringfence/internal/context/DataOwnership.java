@@ -52,6 +52,11 @@ public final class DataOwnership {
         return current;
     }
 
+    /** Empty while the ownership is lost. */
+    public Optional<Held> current() {
+        return Optional.ofNullable(current.exceptionally(taken -> null).getNow(null));
+    }
+
     private void hold(CompletableFuture<Held> awaited, Ownership ownership) {
         Held held = new Held(ownership, new CompletableFuture<>());
         awaited.complete(held);

@@ -1,5 +1,8 @@
 package io.ringfence.internal.context;
 
+import java.util.Set;
+import java.util.function.Supplier;
+
 import com.typesafe.config.Config;
 import io.ringfence.Failover;
 import io.ringfence.Settings;
@@ -19,6 +22,7 @@ import java.util.Optional;
  *
  * @param warmup whether the group exists only in memory, to warm up the JVM. It has no nodes, and
  *     its leader does not log
+ * @param placed for a partition, the replicas that the placement table names now
  */
 public record GroupContext(
         Roster roster,
@@ -28,7 +32,8 @@ public record GroupContext(
         GroupMetrics metrics,
         LeaderDecisions decisions,
         MemoryBudget budget,
-        boolean warmup) {
+        boolean warmup,
+ Optional<Supplier<Set<ReplicaId>>> placed) {
     /** A group that has the default budget for itself. */
     public GroupContext(
             Roster roster,
@@ -45,7 +50,7 @@ public record GroupContext(
                 metrics,
                 decisions,
                 MemoryBudget.standard(),
-                false);
+                false, Optional.empty());
     }
 
     /** A warm-up group, whose only voter is named like this node's replica. */
@@ -58,7 +63,7 @@ public record GroupContext(
                 GroupMetrics.none(),
                 LeaderDecisions.none(),
                 MemoryBudget.standard(),
-                true);
+                true, Optional.empty());
     }
 
     public ReplicaId replica() {
@@ -68,6 +73,10 @@ public record GroupContext(
     /** The members of the group, as far as this node knows them. */
     public KnownMembers members() {
         return new KnownMembers(roster, replica(), published);
+    }
+
+    public boolean isPartition() {
+        return placed.isPresent();
     }
 
     public String group() {

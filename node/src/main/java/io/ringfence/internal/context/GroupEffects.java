@@ -1,5 +1,8 @@
 package io.ringfence.internal.context;
 
+import io.ringfence.protocol.effects.Envelope;
+import java.util.List;
+
 import io.ringfence.EffectsStatus;
 import io.ringfence.internal.metrics.EffectsMetrics;
 import io.ringfence.internal.metrics.MeterFactory;
@@ -202,7 +205,22 @@ public final class GroupEffects {
                 names.stream().map(this::status).toList());
     }
 
+    /** The sums of the outboxes to all partitions, and the age of their oldest message. */
+    private OutboxStatus allReceivers() {
+        List<OutboxStatus> all = applied.outboxes().keySet().stream().filter(Envelope::isToPartition).map(this::status).toList();
+        return new OutboxStatus(
+                Envelope.ALL_RECEIVERS,
+                all.stream().mapToLong(OutboxStatus::events).sum(),
+                all.stream().mapToLong(OutboxStatus::bytes).sum(),
+                Optional.empty(),
+                all.stream().mapToLong(OutboxStatus::ageMillis).max().orElse(0),
+                true, 0, Optional.empty(), Optional.empty(),
+                all.stream().flatMap(each -> each.stopped().stream()).findFirst(),
+                Optional.empty(), 0);
+    }
+
     OutboxStatus status(String outbox) {
+        if (outbox.equals(Envelope.ALL_RECEIVERS)) return allReceivers();
         OutboxQueue queue = applied.outbox(outbox);
         Optional<Failure> failure = Optional.ofNullable(failures.get(outbox));
         return new OutboxStatus(
@@ -211,7 +229,7 @@ public final class GroupEffects {
                 queue.sizeBytes(),
                 queue.oldest().map(e -> e.id().entry()),
                 queue.oldest().map(e -> since(e.stampMillis())).orElse(0L),
-                handled.contains(outbox),
+                handled.contains(outbox) || Envelope.holdsCommands(outbox),
                 failure.map(Failure::count).orElse(0),
                 failure.map(Failure::error),
                 queue.oldest().map(e -> e.id().position()),

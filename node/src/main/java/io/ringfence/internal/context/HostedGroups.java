@@ -1,5 +1,7 @@
 package io.ringfence.internal.context;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import io.ringfence.internal.config.GuestConfig;
@@ -16,6 +18,7 @@ public final class HostedGroups {
     private final boolean guest;
     private final Set<String> started = new HashSet<>();
     private final Set<String> ended = new HashSet<>();
+    private final AtomicInteger partitions = new AtomicInteger();
     private volatile int count;
 
     public HostedGroups(ActorSystem<?> system) {
@@ -29,9 +32,18 @@ public final class HostedGroups {
         count = Math.max(count, started.size());
     }
 
-    /** At least one. */
+    /** The replicas of partitions come and go, and never end the actor system. */
+    public void partitionStarted() {
+        partitions.incrementAndGet();
+    }
+
+    public void partitionStopped() {
+        partitions.decrementAndGet();
+    }
+
+    /** The number of replicas, at least one. */
     public int count() {
-        return count;
+        return count + partitions.get();
     }
 
     /**
@@ -42,7 +54,7 @@ public final class HostedGroups {
      */
     public synchronized boolean ended(String group, CoordinatedShutdown.Reason reason) {
         ended.add(group);
-        if (guest || ended.size() < count()) return true;
+        if (guest || ended.size() < count) return true;
         CoordinatedShutdown.get(system).run(reason);
         return false;
     }

@@ -1,5 +1,8 @@
 package io.ringfence.internal.inspect;
 
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.Sent;
+
 import static io.ringfence.internal.inspect.ValueJson.JSON;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -55,12 +58,18 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
         } else if (entry.content() instanceof Content.Decided c) {
             json.put("kind", kind(c.effects()));
             if (!c.commandType().isEmpty()) json.put("commandType", c.commandType());
-            if (c.reply().size() > 0) {
+            if (c.reply().size() > 0 && !isMessage(c.effects())) {
                 json.set("reply", new ValueJson().decoded(c.reply(), codec::decodeReply));
             }
             c.refusal().ifPresent(why -> json.put("rejection", why));
             addEvents(json.putArray("events"), c.events(), format, values);
             addEffects(json, c.effects());
+            for (Sent each : c.effects().sent()) {
+                if (values.isFull()) break;
+                ObjectNode sent = json.withArray("sent").addObject().put("outbox", each.outbox());
+                sent.set("command", values.decoded(each.command(), codec::decodeCommand));
+                each.failure().ifPresent(cause -> json.put("rejection", cause.error()));
+            }
             encoded = Stream.concat(c.events().stream(), Stream.of(c.reply())).toList();
         } else {
             json.put("kind", "internal").set("content", values.text(LogLines.entry(entry)));
@@ -68,7 +77,12 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
         return new Page.Item(with(json, entry.metadata()), encoded);
     }
 
+    private static boolean isMessage(EntryEffects effects) {
+        return effects.acknowledged().map(Acknowledgement::outbox).filter(name -> Envelope.holdsCommands(name) && !Envelope.isToPartition(name)).isPresent();
+    }
+
     private static String kind(EntryEffects effects) {
+        if (isMessage(effects)) return "message";
         if (effects.acknowledged().isPresent()) return "acknowledgement";
         return effects.fired().isPresent() ? "timer" : "decision";
     }
@@ -119,19 +133,19 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                         });
     }
 
-    Page.Item of(OutboxEvent event) {
+    Page.Item of(String outbox, OutboxEvent event) {
         String origin = event.originText();
         ObjectNode json =
                 JSON.objectNode()
                         .put("id", event.id().toString())
                         .put("time", time(event.firstStampMillis()))
                         .put("key", event.firstId() + (origin.isEmpty() ? "" : "-" + origin));
-        json.set("event", event(event.event(), DataFormat.CURRENT, new ValueJson()));
+        json.set("event", Envelope.holdsCommands(outbox) ? new ValueJson().decoded(event.event(), machine.codec()::decodeCommand) : event(event.event(), DataFormat.CURRENT, new ValueJson()));
         return new Page.Item(with(json, event.metadata()), List.of(event.event()));
     }
 
-    Page.Item of(DeadLetter letter) {
-        Page.Item item = of(letter.event());
+    Page.Item of(String outbox, DeadLetter letter) {
+        Page.Item item = of(outbox, letter.event());
         item.json()
                 .put("givenUp", time(letter.stampMillis()))
                 .put("attempts", letter.cause().attempts())

@@ -120,12 +120,12 @@ public final class Inspector {
     /** The events that wait in an outbox, the oldest first. */
     public ObjectNode outbox(String name, Page page) {
         Collection<OutboxEvent> events = pending().outbox(name).events();
-        return page.of(events.stream(), json::of).put("total", events.size());
+        return page.of(events.stream(), event -> json.of(name, event)).put("total", events.size());
     }
 
     public ObjectNode deadLetters(String name, Page page) {
         Collection<DeadLetter> letters = pending().outbox(name).deadLetters();
-        return page.of(letters.stream(), json::of).put("total", letters.size());
+        return page.of(letters.stream(), letter -> json.of(name, letter)).put("total", letters.size());
     }
 
     /** Whether the outbox has events, dead letters or a handler here. */

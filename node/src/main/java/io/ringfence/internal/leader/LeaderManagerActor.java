@@ -123,7 +123,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                 .onMessage(Check.class, m -> decide(new ManagerMessage.Check()))
                 .onMessage(LeaderDiscovered.class, this::onLeaderDiscovered)
                 .onMessage(NodeLost.class, this::onNodeLost)
-                .onMessage(NodeJoined.class, m -> decide(new ManagerMessage.NodeJoined()))
+                .onMessage(NodeJoined.class, m -> onNodeJoined())
                 .onMessage(TakeOver.class, this::onTakeOver)
                 .onMessage(Transfer.class, this::onTransfer)
                 .onMessage(YieldLeadership.class, this::onYield)
@@ -234,6 +234,12 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         }
         boolean outdated = shared.published().isLeaderAheadOf(m.term());
         return decide(new ManagerMessage.LeaderDiscovered(m.id(), local, outdated));
+    }
+
+    /** The nodes of a partition also change without an event of the cluster. */
+    private Behavior<LeadershipTransferMessage> onNodeJoined() {
+        if (shared.isPartition()) localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
+        return decide(new ManagerMessage.NodeJoined());
     }
 
     private Behavior<LeadershipTransferMessage> onNodeLost(NodeLost m) {

@@ -49,6 +49,9 @@ public record GroupNodes(
     public static final String STATUS = "status";
     public static final String SUCCESSION = "succession";
 
+    /** Clients address the gateway by this actor name: see {@code ClientWire.pathOf}. */
+    public static final String GATEWAY = "door";
+
     private static final Set<MemberStatus> LEAVING =
             Set.of(MemberStatus.leaving(), MemberStatus.exiting());
 
@@ -121,8 +124,12 @@ public record GroupNodes(
     /** The initial voters, the current members, and the replicas that are waiting to be added. */
     private static Set<ReplicaId> relevantReplicas(CurrentClusterState state, GroupContext shared) {
         if (shared.warmup()) return Set.of();
-        Set<ReplicaId> wanted = new TreeSet<>(shared.members().initialVoters());
-        wanted.addAll(shared.members().replicas());
+        Set<ReplicaId> wanted = new TreeSet<>(shared.members().replicas());
+        if (shared.isPartition()) {
+            wanted.addAll(shared.placed().orElseThrow().get());
+            return wanted;
+        }
+        wanted.addAll(shared.members().initialVoters());
         for (Member member : state.getMembers()) {
             if (!member.hasRole(RingfenceConfig.JOINS)) continue;
             wanted.addAll(RingfenceConfig.replicaOf(member.getRoles()).stream().toList());

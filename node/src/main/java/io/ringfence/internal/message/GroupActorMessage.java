@@ -14,6 +14,9 @@ public interface GroupActorMessage {
     /** Requests the references of the group's actors. Sent once, at startup. */
     record GetRefs(ActorRef<Refs> replyTo) implements GroupActorMessage {}
 
+    /** Stops all actors of a partition's replica. */
+    record Stop() implements GroupActorMessage {}
+
     /** The replica's recovery failed, and is tried again after a pause. */
     record RecoveryFailed(Throwable cause) implements GroupActorMessage {}
 
@@ -29,7 +32,7 @@ public interface GroupActorMessage {
     /** This node's replica is a voter, but was started as read-only. */
     record ReadOnlyReplicaIsVoter(String cause) implements GroupActorMessage {}
 
-    /** The group is new, and its state machine has types that cannot be stored. */
+    /** This node's state machine cannot start the group, or does not fit its partitions. */
     record BootstrapRejected(String cause) implements GroupActorMessage {}
 
     /** The member was downed or removed, or, if {@code exited}, its process has exited. */

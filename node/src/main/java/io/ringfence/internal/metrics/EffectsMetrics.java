@@ -1,5 +1,7 @@
 package io.ringfence.internal.metrics;
 
+import io.ringfence.protocol.effects.Envelope;
+
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
@@ -57,7 +59,12 @@ public final class EffectsMetrics {
     }
 
     public void deliveryFailed(String outbox) {
-        byOutbox.computeIfAbsent(outbox, this::register).failures().increment();
+        byOutbox.computeIfAbsent(label(outbox), this::register).failures().increment();
+    }
+
+    /** Metrics for each pair of partitions would be too many. */
+    private static String label(String outbox) {
+        return Envelope.isToPartition(outbox) ? Envelope.ALL_RECEIVERS : outbox;
     }
 
     public void registerHandled(String outbox) {
@@ -66,7 +73,8 @@ public final class EffectsMetrics {
 
     /** Registers the outboxes that contain events, as far as there is room. */
     public void registerWaiting(Set<String> waiting, Set<String> handled) {
-        for (String outbox : waiting) {
+        for (String name : waiting) {
+            String outbox = label(name);
             if (byOutbox.containsKey(outbox)) continue;
             if (isFull(handled)) removeExcept(waiting, handled);
             if (isFull(handled)) return;

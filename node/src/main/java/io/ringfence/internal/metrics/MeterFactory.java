@@ -129,6 +129,13 @@ public final class MeterFactory {
         registry.remove(gauge);
     }
 
+    /** Removes all meters with that tag, also counters. */
+    public void removeAll(String key, String value) {
+        for (Meter each : registry.getMeters()) {
+            if (value.equals(each.getId().getTag(key))) remove(each);
+        }
+    }
+
     /** Called when the actor system has terminated. */
     public void close() {
         gauges.forEach(registry::remove);

@@ -58,6 +58,7 @@ final class RemovalDetector {
      * @param hasLeader whether this replica receives a leader's heartbeats
      */
     Optional<GroupActorMessage> poll(boolean hasLeader) {
+        if (shared.isPartition()) return Optional.empty();
         long now = shared.timers().nowMillis();
         boolean doubts = shared.members().removal().isPresent() || votesAsReader();
         // A leader sends heartbeats only to members.

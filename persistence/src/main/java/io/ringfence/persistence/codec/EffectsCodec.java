@@ -1,5 +1,7 @@
 package io.ringfence.persistence.codec;
 
+import io.ringfence.protocol.effects.Sent;
+
 import static io.ringfence.persistence.codec.ValueCodec.entryId;
 import static io.ringfence.persistence.codec.ValueCodec.number;
 import static io.ringfence.persistence.codec.ValueCodec.proto;
@@ -42,6 +44,7 @@ public final class EffectsCodec {
         effects.fired().ifPresent(record::setFired);
         effects.acknowledged().ifPresent(a -> record.setAcknowledged(record(a)));
         effects.scheduled().forEach(timer -> record.addScheduled(record(timer)));
+        effects.sent().forEach(sent -> record.addSent(record(sent)));
         return record.build();
     }
 
@@ -54,7 +57,19 @@ public final class EffectsCodec {
                 p.getCancelledList(),
                 p.getScheduledList().stream().map(EffectsCodec::timer).toList(),
                 p.getOutboxesList(),
-                p.getOrigin());
+                p.getOrigin(),
+                p.getSentList().stream().map(EffectsCodec::sent).toList());
+    }
+
+    private static Proto.Sent record(Sent sent) {
+        Proto.Sent.Builder record = Proto.Sent.newBuilder().setOutbox(sent.outbox()).setCommand(UnsafeByteOperations.unsafeWrap(sent.command().buffer()));
+        sent.failure().ifPresent(cause -> record.setFailure(record(cause)));
+        return record.build();
+    }
+
+    private static Sent sent(Proto.Sent p) {
+        require(p.hasOutbox() && p.hasCommand(), "message");
+        return new Sent(p.getOutbox(), Payload.wrap(p.getCommand().toByteArray()), p.hasFailure() ? Optional.of(cause(p.getFailure())) : Optional.empty());
     }
 
     private static Proto.ScheduledTimer record(ScheduledTimer timer) {

@@ -1,5 +1,8 @@
 package io.ringfence.protocol.leader;
 
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.log.Log;
+
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
@@ -142,6 +145,11 @@ final class LeaderCommands {
 
     private void propose(LeaderStep step, Propose m, long stamp) {
         Replication r = step.replication();
+        Optional<String> early = Envelope.of(m.metadata()).flatMap(e -> whyEarly(r.log(), e));
+        if (early.isPresent()) {
+            step.act(new LeaderAction.Reject(m.request(), overloaded(step, early.get())));
+            return;
+        }
         // An earlier build would apply the entry without its metadata.
         Metadata metadata = r.log().format() < Metadata.FORMAT ? Metadata.NONE : m.metadata();
         Entry command =
@@ -152,6 +160,7 @@ final class LeaderCommands {
         SpeculativeState.Prepared prepared =
                 r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
         Optional<Rejection> full = growth.rejection(step, m, prepared);
+        if (full.isEmpty()) full = backPressure(step, prepared);
         if (full.isPresent()) {
             step.act(new LeaderAction.Reject(m.request(), full.get()));
             return;
@@ -167,6 +176,25 @@ final class LeaderCommands {
         }
         append(step, prepared);
         step.act(new LeaderAction.Accept(m.request(), command.id()));
+    }
+
+    /** Why a message has to wait for an upgrade of this partition. */
+    private static Optional<String> whyEarly(Log log, Envelope message) {
+        if (log.format() < EntryEffects.TRACKING_FORMAT) {
+            return Optional.of("messages need data format " + EntryEffects.TRACKING_FORMAT);
+        }
+        if (log.version() >= message.version()) return Optional.empty();
+        return Optional.of("the sender uses state machine version " + message.version() + ", and the receiver still uses version " + log.version() + ": upgrade the receiver's nodes");
+    }
+
+    private static Optional<Rejection> backPressure(LeaderStep step, SpeculativeState.Prepared prepared) {
+        if (!hasEffects(prepared.entry())) return Optional.empty();
+        EntryEffects effects = ((Content.Decided) prepared.entry().content()).effects();
+        return deciding(step.replication()).orElseThrow().messageRefusal(effects).map(why -> overloaded(step, why));
+    }
+
+    private static Rejection overloaded(LeaderStep step, String why) {
+        return new Rejection.Overloaded(step.settings().heartbeatMillis(), why, false);
     }
 
     private static boolean hasEffects(Entry entry) {
@@ -216,9 +244,9 @@ final class LeaderCommands {
 
     /** Without room for the handler's command, the event stays in its outbox. */
     private void accept(LeaderStep step, Acknowledge m, SpeculativeState.Prepared prepared) {
-        Optional<String> full = m.command().flatMap(c -> growth.refusal(step, c, prepared));
+        Optional<Rejection> full = m.command().flatMap(c -> growth.refusal(step, c, prepared)).<Rejection>map(Rejection.Overloaded::ofFull).or(() -> backPressure(step, prepared));
         if (full.isPresent()) {
-            reject(step, m, Rejection.Overloaded.ofFull(full.get()));
+            reject(step, m, full.get());
             return;
         }
         append(step, prepared);

@@ -1,5 +1,10 @@
 package io.ringfence.protocol.session;
 
+import io.ringfence.protocol.effects.DeadLetter;
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Sent;
+
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
@@ -98,7 +103,47 @@ public record DecidingState<S>(
 
     @Override
     public Prepared decide(Entry command, int version, int format) {
+        Optional<Envelope> envelope = Envelope.of(command.metadata());
+        if (envelope.isPresent()) return receive(command, envelope.get(), version);
         return once(command, () -> checked(machine.decide(state, command, version, format), ""));
+    }
+
+    /**
+     * Decides on a message only if it follows the last one from its sender. Any other message also
+     * gets an entry, because its receipt is true only once the earlier entries are committed.
+     */
+    private Prepared receive(Entry message, Envelope envelope, int version) {
+        String inbox = Envelope.inboxFrom(envelope.from());
+        EventId last = effects.written(inbox);
+        if (!last.equals(envelope.previous())) {
+            Content none = new Content.Decided(List.of(), Envelope.receipt(last), Optional.empty(), Optional.empty());
+            return new Prepared(with(message, none), this);
+        }
+        Payload payload = ((Content.Command) message.content()).payload();
+        Metadata metadata = Envelope.opened(message.metadata());
+        Entry command = with(message, new Content.Command(payload, Optional.empty(), metadata));
+        EncodedDecision<S> decision = machine.decide(state, command, version, format);
+        EntryEffects result = decision.refusal()
+                .map(why -> EntryEffects.NONE.sending(List.of(Sent.parked(payload, why))))
+                .orElse(decision.effects())
+                .acknowledging(new Acknowledgement(inbox, envelope.id(), true));
+        Content.Decided content = new Content.Decided(decision.events(), Envelope.receipt(envelope.id()), Optional.empty(), Optional.empty(), recorded(result), metadata, commandType(decision));
+        return appended(message.id(), message.stampMillis(), content, decision, sessions);
+    }
+
+    /**
+     * Why a decision with those effects has to wait until messages were delivered. A full outbox
+     * makes a received message wait too, because parking it would change the order.
+     */
+    public Optional<String> messageRefusal(EntryEffects decided) {
+        String acknowledged = decided.acknowledged().map(Acknowledgement::outbox).orElse("");
+        boolean received = Envelope.holdsCommands(acknowledged);
+        Optional<String> full = received ? machine.limits().outboxRefusal(effects, decided.outboxes(), "") : Optional.empty();
+        if (full.isPresent() || decided.sent().isEmpty()) return full;
+        if (format < EntryEffects.TRACKING_FORMAT) {
+            return Optional.of("messages need data format " + EntryEffects.TRACKING_FORMAT);
+        }
+        return machine.limits().messageRefusal(effects, decided.sent(), received);
     }
 
     @Override
@@ -233,6 +278,7 @@ public record DecidingState<S>(
         EncodedDecision<S> decision =
                 made.refusal()
                         .or(() -> timerRefusal(timer, made.effects()))
+                        .or(() -> messageRefusal(made.effects()))
                         .or(() -> refusal.apply(growth))
                         .map(why -> EncodedDecision.refused(why, state))
                         .orElse(made);
@@ -248,7 +294,7 @@ public record DecidingState<S>(
 
     /**
      * A command is decided only by the first acknowledgement of its event, and has the event's
-     * metadata.
+     * metadata. A parked message is retried as the command of the entry that drops it.
      */
     public Acknowledged acknowledge(
             EntryId id,
@@ -265,7 +311,10 @@ public record DecidingState<S>(
                         state,
                         List.of(),
                         EntryEffects.NONE);
-        Optional<OutboxEvent> event = effects.outbox(outbox).get(acknowledgement.upTo());
+        Optional<OutboxEvent> event =
+                acknowledgement.kind() == Acknowledgement.Kind.DROP && command.isPresent()
+                        ? effects.outbox(outbox).deadLetter(acknowledgement.upTo()).map(DeadLetter::event)
+                        : effects.outbox(outbox).get(acknowledgement.upTo());
         Metadata metadata = Metadata.NONE;
         // The metadata of one event says nothing about an acknowledgement of several.
         if (event.isPresent()

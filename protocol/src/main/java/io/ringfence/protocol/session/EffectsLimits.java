@@ -1,5 +1,9 @@
 package io.ringfence.protocol.session;
 
+import io.ringfence.protocol.effects.Envelope;
+import java.util.List;
+import io.ringfence.protocol.effects.Sent;
+
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import java.util.Optional;
@@ -69,6 +73,31 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
                 + " bytes, and the limit is "
                 + outboxBytes
                 + " bytes (ringfence.outbox.size, ringfence.heap.budget)";
+    }
+
+    /**
+     * Why a decision may not send those commands. One receiver may take a quarter of an outbox's
+     * room. When all of that room is taken, each receiver still has a small part of its own.
+     *
+     * @param received whether the decision is on a message. It gets twice the room, so that a
+     *     request and its reply cannot block each other
+     */
+    Optional<String> messageRefusal(PendingEffects pending, List<Sent> sent, boolean received) {
+        long taken = 0;
+        for (var each : pending.outboxes().entrySet()) {
+            if (Envelope.isToPartition(each.getKey())) taken += each.getValue().sizeBytes();
+        }
+        int factor = received ? 2 : 1;
+        long limit = outboxBytes / (taken / factor < outboxBytes ? 4 : 64) * factor;
+        for (Sent each : sent) {
+            OutboxQueue outbox = pending.outbox(each.outbox());
+            if (outbox.sizeBytes() < limit) continue;
+            String what = each.failure().isPresent()
+                    ? outbox.deadLetters().size() + " messages are parked"
+                    : outbox.size() + " messages wait for partition " + Envelope.receiverOf(each.outbox());
+            return Optional.of(what + ", and take " + outbox.sizeBytes() + " bytes. The limit is " + limit + " bytes (ringfence.outbox.size, ringfence.heap.budget)");
+        }
+        return Optional.empty();
     }
 
     /** Why a decision may not add to those timers. */

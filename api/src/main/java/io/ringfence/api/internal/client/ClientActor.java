@@ -35,6 +35,9 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     /** How long a node that is suspected to be dead has to respond. */
     private static final Duration LIVENESS_TIMEOUT = Duration.ofMillis(500);
 
+    /** The interval of ticks without requests. A node has a client for each partition. */
+    private static final Duration IDLE_TICK = Duration.ofSeconds(1);
+
     private static final String ENDED = "the process of the node that had the request has ended";
     private static final String UNREACHABLE = "the node that had the request is unreachable";
 
@@ -73,6 +76,9 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     /** The nodes that were reported as dead or unreachable, and whose liveness check is pending. */
     private final Set<String> suspected = new HashSet<>();
 
+    private final TimerScheduler<Command> timers;
+    private boolean idle;
+    private boolean activeSinceTick;
     private boolean dispatchScheduled;
     private boolean activeSinceConnect;
     private long lastConnectMillis;
@@ -113,6 +119,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         this.pendingRequests = new PendingRequests<>(new SecureRandom().nextLong(), idle);
         this.gatewayAdapter =
                 context.messageAdapter(ClientWire.ToService.class, GatewayMessage::new);
+        this.timers = timers;
         timers.startTimerWithFixedDelay(new Tick(), tick);
         connect();
     }
@@ -136,6 +143,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         if (!pendingRequests.admits(m.request(), requestsMax, bytesMax, tick)) return this;
         pendingRequests.add(m.request(), nowMillis());
         activeSinceConnect = true;
+        activeSinceTick = true;
+        if (idle) return onTick();
         if (!dispatchScheduled) getContext().getSelf().tell(new Dispatch());
         dispatchScheduled = true;
         return this;
@@ -178,6 +187,9 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         if (request.kind() == ClientRequest.Kind.WATCH) {
             return new ClientWire.WatchRequest(
                     pending.id(), request.payload(), withinMillis, gatewayAdapter);
+        }
+        if (request.kind() == ClientRequest.Kind.MARK || request.kind() == ClientRequest.Kind.MEMBERS) {
+            return new ClientWire.PartitionRequest(pending.id(), request.isWrite(), withinMillis, gatewayAdapter);
         }
         if (!request.consistency().equals(Consistency.LINEARIZABLE)) {
             return new ClientWire.ReadRequest(
@@ -275,6 +287,10 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private Behavior<Command> onTick() {
         pendingRequests.expire(nowMillis());
+        boolean rests = !activeSinceTick && pendingRequests.size() == 0;
+        if (rests != idle) timers.startTimerWithFixedDelay(new Tick(), rests ? IDLE_TICK : tick);
+        idle = rests;
+        activeSinceTick = false;
         long sinceMillis = nowMillis() - lastConnectMillis;
         boolean connectDue = nodes.isConnectDue(sinceMillis);
         // A paused node stays a member for a long time. Do not wait until it is downed.

@@ -42,6 +42,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     entry(ClientWire.SessionRequest.class, "C1:AskedInSession"),
                     entry(ClientWire.OpenSessionRequest.class, "C1:AskedForSession"),
                     entry(ClientWire.WatchRequest.class, "C1:AskedToWatch"),
+                    entry(ClientWire.PartitionRequest.class, "C1:AskedOfPartition"),
                     entry(ClientWire.Batch.class, "C1:Bundle"),
                     entry(ClientWire.Response.class, "C1:Answered"),
                     entry(ClientWire.ResponseBatch.class, "C1:AnsweredAll"));
@@ -149,6 +150,9 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .setWithinMillis(m.withinMillis())
                     .setReplyTo(refs.text(m.replyTo()));
         }
+        if (message instanceof ClientWire.PartitionRequest m) {
+            return ClientProto.AskedOfPartition.newBuilder().setId(m.id()).setTakesSnapshot(m.takesSnapshot()).setWithinMillis(m.withinMillis()).setReplyTo(refs.text(m.replyTo()));
+        }
         throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
     }
 
@@ -180,6 +184,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
             case "C1:AskedInSession" -> request(ClientProto.AskedInSession.parseFrom(bytes));
             case "C1:AskedForSession" -> request(ClientProto.AskedForSession.parseFrom(bytes));
             case "C1:AskedToWatch" -> request(ClientProto.AskedToWatch.parseFrom(bytes));
+            case "C1:AskedOfPartition" -> request(ClientProto.AskedOfPartition.parseFrom(bytes));
             case "C1:Bundle" ->
                     RequestBatches.decode(
                             bytes, this, ClientWire.Request.class, ClientWire.Batch::new);
@@ -249,6 +254,11 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         ProtoValues.present(r.hasId() && r.hasWithinMillis() && r.hasReplyTo());
         return new ClientWire.OpenSessionRequest(
                 r.getId(), r.getWithinMillis(), refs.ref(r.getReplyTo()));
+    }
+
+    private ClientWire.PartitionRequest request(ClientProto.AskedOfPartition r) {
+        ProtoValues.present(r.hasId() && r.hasWithinMillis() && r.hasReplyTo());
+        return new ClientWire.PartitionRequest(r.getId(), r.getTakesSnapshot(), r.getWithinMillis(), refs.ref(r.getReplyTo()));
     }
 
     private ClientWire.WatchRequest request(ClientProto.AskedToWatch r) {

@@ -173,6 +173,15 @@ public final class Requester<C, R> {
                 kind, payload, Optional.empty(), Consistency.LINEARIZABLE, Metadata.NONE, within);
     }
 
+    /** Sends a command that is already encoded. */
+    public CompletionStage<Outcome<Payload>> submitRaw(Payload command, Metadata metadata, Duration within) {
+        return send(Kind.COMMAND, command, Optional.empty(), Consistency.LINEARIZABLE, metadata, within);
+    }
+
+    CompletionStage<Outcome<Payload>> queryRaw(Payload query, Consistency consistency, Duration within) {
+        return send(Kind.QUERY, query, Optional.empty(), consistency, Metadata.NONE, within);
+    }
+
     /** Long-polls a node. {@link WatchFormat} encodes the payload. */
     CompletionStage<Outcome<Payload>> watch(Payload watch, Duration within) {
         return requestRaw(Kind.WATCH, watch, within);

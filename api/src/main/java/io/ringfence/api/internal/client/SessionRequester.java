@@ -81,6 +81,11 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                                         : rejected(notSent(open, deadline)));
     }
 
+    /** If the session has expired, the command was not applied, and another session may retry. */
+    public static boolean hasExpired(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected<?> rejected && rejected.rejection() instanceof Rejection.SessionExpired;
+    }
+
     /** A copy of the opening would stay attached to it after its timeout, for up to a day. */
     private CompletableFuture<Outcome<OpenedSession>> awaitOpen(C command) {
         CompletableFuture<Outcome<OpenedSession>> started = opening();

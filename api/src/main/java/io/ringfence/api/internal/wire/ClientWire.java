@@ -107,6 +107,13 @@ public sealed interface ClientWire {
     record OpenSessionRequest(long id, long withinMillis, ActorRef<ToService> replyTo)
             implements Request {}
 
+    /**
+     * A request that only partitions get, so every node that receives it supports it.
+     *
+     * @param takesSnapshot whether it requests a snapshot, instead of the members
+     */
+    record PartitionRequest(long id, boolean takesSnapshot, long withinMillis, ActorRef<ToService> replyTo) implements Request {}
+
     /** A long poll on the node. {@link WatchFormat} encodes what is watched. */
     record WatchRequest(long id, Payload watch, long withinMillis, ActorRef<ToService> replyTo)
             implements Request {}

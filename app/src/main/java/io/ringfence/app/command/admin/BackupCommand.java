@@ -1,5 +1,7 @@
 package io.ringfence.app.command.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.ClientCommand;
@@ -45,26 +47,23 @@ import picocli.CommandLine.Parameters;
                     + " restore."
         })
 public final class BackupCommand extends ClientCommand {
-    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(30);
-    private static final int BUFFER_BYTES = 1 << 16;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
-    private static final int UNAVAILABLE = 503;
+    private static final int FORBIDDEN = 403;
 
-    private static final int MEGABYTE = 1_000_000;
-
-    @Parameters(paramLabel = "FILE", description = "Where to save it.")
+    @Parameters(paramLabel = "FILE", description = "Where to save it. For a group with partitions, a new or empty directory.")
     private Path file;
 
     @Override
     public Integer call() throws InterruptedException {
+        if (hasPartitions()) return new PartitionsBackup(this, file).save();
         if (Files.isDirectory(file)) {
             throw new CommandFailure(Exit.USAGE, file + " is a directory: name a file in it");
         }
         Destination to = new Destination(file);
+        BackupDownload download = new BackupDownload(client(), console, total -> console.progress("MB saved", total)::at);
         try {
             // Opens the destination first, so that a wrong path causes no snapshot.
-            BackupHeader saved = to.write(out -> save(requestSnapshot(), out));
+            BackupHeader saved = to.write(out -> download.save(requestSnapshot(), out));
             printSummary(saved, to.isStandardOutput() ? console.err() : console.out());
             return Exit.OK;
         } catch (IOException | StartupException e) {
@@ -72,68 +71,28 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    /** Requests a snapshot, and returns its index. A retry is harmless. */
+    /** Only such a group has the route, which the token need not be allowed to read. */
+    private boolean hasPartitions() {
+        return client().outcomeOf(client().request("/v1/partitions")).response().filter(found -> found.isOk() || found.status() == FORBIDDEN).isPresent();
+    }
+
     private long requestSnapshot() throws InterruptedException {
+        return requestSnapshot("/v1/snapshot").path("index").asLong();
+    }
+
+    /** A retry is harmless. */
+    JsonNode requestSnapshot(String path) throws InterruptedException {
         Deadline end = Deadline.in(REQUEST_TIMEOUT);
-        HttpRequest request = client().request("/v1/snapshot").as("POST");
+        HttpRequest request = client().request(path).as("POST");
         while (true) {
             Result result = client().outcomeOf(request);
             boolean busy = result.isUnserved() || result.kind() == Result.Kind.OVERLOADED;
             if (!busy || result.response().isEmpty() || end.isOver()) {
                 HttpResponse response = client().requireServed(request, result);
-                return Json.of(NodeCalls.requireSuccess(response)).path("index").asLong();
+                return Json.of(NodeCalls.requireSuccess(response));
             }
             console.err().println(result.reason() + "; trying again");
             TimeUnit.SECONDS.sleep(1);
-        }
-    }
-
-    private BackupHeader save(long index, OutputStream out)
-            throws IOException, InterruptedException {
-        Deadline end = Deadline.in(WRITE_TIMEOUT);
-        while (true) {
-            HttpRequest request = client().request("/v1/backup?index=" + index);
-            try (HttpStream response = client().open(request)) {
-                Optional<HttpResponse> refusal = response.errorResponse();
-                if (refusal.isEmpty()) return save(response.body(IDLE_TIMEOUT), out);
-                String detail = NodeCalls.detail(refusal.get());
-                if (refusal.get().status() != UNAVAILABLE || end.isOver()) {
-                    throw new CommandFailure(Exit.REJECTED, "no backup: " + detail);
-                }
-                console.err().println(detail);
-            }
-        }
-    }
-
-    private BackupHeader save(InputStream body, OutputStream out) throws IOException {
-        BackupHeader header = BackupHeader.read(new DataInputStream(body));
-        out.write(header.encode());
-        long total = header.chunks().bytes();
-        Console.Progress progress = console.progress("MB saved", total / MEGABYTE);
-        MessageDigest digest = sha256();
-        byte[] buffer = new byte[BUFFER_BYTES];
-        long done = 0;
-        for (int n = body.read(buffer); n >= 0; n = body.read(buffer)) {
-            out.write(buffer, 0, n);
-            digest.update(buffer, 0, n);
-            done += n;
-            if (done < total) progress.at(done / MEGABYTE);
-        }
-        if (done != total) {
-            throw new IOException(
-                    "the connection ended after %d of %d bytes".formatted(done, total));
-        }
-        if (!HexFormat.of().formatHex(digest.digest()).equals(header.chunks().digest())) {
-            throw new IOException("what arrived is damaged: its checksum differs");
-        }
-        return header;
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
         }
     }
 

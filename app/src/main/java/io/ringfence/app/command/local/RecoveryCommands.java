@@ -1,5 +1,8 @@
 package io.ringfence.app.command.local;
 
+import io.ringfence.app.command.support.BackupSet;
+import java.nio.file.Files;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.app.GroupReplica;
@@ -258,8 +261,11 @@ public final class RecoveryCommands {
         private final Console console;
         private final LoadedSettings settings;
 
-        @Parameters(paramLabel = "FILE", description = "As backup saved it.")
+        @Parameters(paramLabel = "FILE", description = "As backup saved it. For a group with partitions, the directory, which you restore on every node.")
         private Path file;
+
+        @Option(names = "--voters", paramLabel = "ID", split = ",", description = "For a group with partitions: all nodes of the new cluster, as in withVoters.")
+        private List<String> voters = new ArrayList<>();
 
         @Mixin private ReplicaOptions replica;
 
@@ -282,6 +288,7 @@ public final class RecoveryCommands {
             Logging.useStandardError();
             GroupReplica chosen = validated(replica::toGroupReplica);
             Optional<Database> external = validated(database::database);
+            if (Files.isDirectory(file)) return restorePartitions(chosen, external);
             try (DataInputStream in =
                     new DataInputStream(new BufferedInputStream(Input.file(file)))) {
                 BackupHeader header = BackupHeader.read(in);
@@ -302,6 +309,36 @@ public final class RecoveryCommands {
             }
         }
 
+        private int restorePartitions(GroupReplica chosen, Optional<Database> external) throws InterruptedException {
+            try {
+                BackupSet set = BackupSet.read(file, files -> console.progress("files checked", files));
+                List<String> nodes = validated(() -> voters.stream().map(id -> ReplicaId.of(id.strip()).name()).distinct().toList());
+                if (!nodes.contains(chosen.replica().name())) {
+                    throw usageError("name all nodes of the new cluster with --voters, also " + chosen.replica());
+                }
+                if (isTyped("--group") && !chosen.group().equals(set.group())) {
+                    throw new StartupException("it is a backup of the group " + set.group() + ", not of " + chosen.group());
+                }
+                GroupReplica table = new GroupReplica(set.group(), chosen.replica());
+                try (StoppedNode node = StoppedNode.create(table, dataDirectory, external, settings.file())) {
+                    new PartitionsRestore(console, set, table, nodes).into(node, dataDirectory);
+                }
+                return Exit.OK;
+            } catch (IOException | StartupException e) {
+                throw new CommandFailure(Exit.REJECTED, "not restored: " + e.getMessage());
+            } catch (CompletionException e) {
+                throw unknown(e);
+            }
+        }
+
+        private static CommandFailure unknown(CompletionException failure) {
+            return new CommandFailure(
+                    Exit.UNKNOWN,
+                    "it may be restored or not: empty the data directory, and run the command"
+                            + " again: "
+                            + failure.getCause().getMessage());
+        }
+
         private void restore(
                 GroupReplica chosen,
                 Optional<Database> external,
@@ -319,11 +356,7 @@ public final class RecoveryCommands {
                             if (bytes / MEGABYTE < total) progress.at(bytes / MEGABYTE);
                         });
             } catch (CompletionException e) {
-                throw new CommandFailure(
-                        Exit.UNKNOWN,
-                        "it may be restored or not: empty the data directory, and run the command"
-                                + " again: "
-                                + e.getCause().getMessage());
+                throw unknown(e);
             }
         }
     }

@@ -34,13 +34,17 @@ public final class GroupRoutes {
             OperatedGroup<?, ?> group,
             List<String> names,
             NodeMetrics metrics) {
-        Routes routes = new Routes(name);
+        return addOperators(settings, group, new StatusRoutes(group, names, false), metrics, new Routes(name));
+    }
+
+    /** Like {@link #forOperators}, with the given status. */
+    public static Routes addOperators(HttpSettings settings, OperatedGroup<?, ?> group, StatusRoutes status, NodeMetrics metrics, Routes routes) {
         new BackupRoutes(settings, group).addTo(routes);
         new LeaderRoutes(settings, group).addTo(routes);
         new MembersRoutes(settings, group).addTo(routes);
         new OutboxRoutes(settings, group).addTo(routes);
         new InspectorRoutes(group).addTo(routes);
-        new StatusRoutes(group, names).addTo(routes);
+        status.addTo(routes);
         PageRoutes.addTo(routes);
         return routes.on(
                 "GET",

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param node the routes without a prefix that concern all groups
  * @param first the group that serves the other paths without a prefix
  */
-public record GroupPaths(Map<String, Routes> groups, Routes node, String first) implements Site {
+public record GroupPaths(Map<String, Site> groups, Routes node, String first) implements Site {
     private static final Pattern GROUP = Pattern.compile("/groups/([A-Za-z0-9_-]{1,64})(/.*)?");
 
     @Override
@@ -22,7 +22,7 @@ public record GroupPaths(Map<String, Routes> groups, Routes node, String first) 
         Matcher named = GROUP.matcher(path);
         if (!named.matches()) return Optional.empty();
         String name = named.group(1);
-        Routes routes = groups.get(name);
+        Site routes = groups.get(name);
         if (routes == null) return Optional.empty();
         return named.group(2) == null ? Optional.of(toPage(name)) : routes.at(named.group(2));
     }

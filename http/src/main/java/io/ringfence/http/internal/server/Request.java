@@ -69,6 +69,11 @@ public final class Request {
         return path;
     }
 
+    /** The query as it was sent, with its question mark; empty without one. */
+    public String rawQuery() {
+        return query.isEmpty() ? "" : "?" + query;
+    }
+
     /**
      * The decoded value of the first query parameter with that name.
      *

@@ -40,6 +40,7 @@ final class DeliveryHealth {
             case "gap" -> "its read model has a gap";
             case "foreign" -> "another group wrote its read model";
             case "restored" -> "its read model was written before the group was restored";
+            case "lost" -> "its sender or its receiver has lost entries";
             default -> kind;
         };
     }

@@ -17,11 +17,11 @@ import java.util.concurrent.CompletionStage;
 public final class NodeReadinessRoutes {
     private NodeReadinessRoutes() {}
 
-    /** Has no routes for a single group, whose own routes say the same. */
+    /** Has no routes for a single group without partitions, whose own routes say the same. */
     public static Routes of(List<HostedGroup<?, ?>> groups) {
         HostedGroup<?, ?> first = groups.get(0);
         Routes routes = new Routes(first.name());
-        if (groups.size() == 1) return routes;
+        if (groups.size() == 1 && first.partitions().isEmpty()) return routes;
         for (String path : StatusRoutes.READY) {
             routes.on(
                     "GET",

@@ -1,5 +1,7 @@
 package io.ringfence.http.internal.status;
 
+import java.util.concurrent.ConcurrentHashMap;
+
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Routes;
@@ -44,9 +46,13 @@ public final class PageRoutes {
                     Map.entry("digests.js", SCRIPT),
                     Map.entry("effects.js", SCRIPT),
                     Map.entry("inspector.js", SCRIPT),
+                    Map.entry("partitions.js", SCRIPT),
                     Map.entry("leader.js", SCRIPT),
                     Map.entry("charts.js", SCRIPT),
                     Map.entry("token.js", SCRIPT));
+
+    /** The routes of all groups share these. */
+    private static final Map<String, Response> LOADED = new ConcurrentHashMap<>();
 
     private PageRoutes() {}
 
@@ -63,6 +69,10 @@ public final class PageRoutes {
     }
 
     private static Response file(String name, String type) {
+        return LOADED.computeIfAbsent(name, any -> load(name, type));
+    }
+
+    private static Response load(String name, String type) {
         Response response = Response.of(200, type, bytesOf(name));
         for (Map.Entry<String, String> header : HEADERS.entrySet()) {
             response = response.with(header.getKey(), header.getValue());

@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
  * Status, cluster and health of a node.
  *
  * @param names all groups on this server
+ * @param partitioned whether the group is the placement table of partitions
  */
-public record StatusRoutes(OperatedGroup<?, ?> group, List<String> names) {
+public record StatusRoutes(OperatedGroup<?, ?> group, List<String> names, boolean partitioned) {
     /** The second path is that of Akka Management. */
     static final List<String> READY = List.of("/health/ready", "/ready");
 
@@ -49,6 +50,7 @@ public record StatusRoutes(OperatedGroup<?, ?> group, List<String> names) {
         body.put("history", StatusJson.history(group.history(), System.nanoTime()));
         body.put("inspector", group.handle().inspector().isPresent());
         if (names.size() > 1) body.put("groups", names);
+        if (partitioned) body.put("partitioned", true);
         return Json.response(200, body);
     }
 

@@ -1,0 +1,46 @@
+package io.ringfence.api.internal;
+
+import java.util.zip.CRC32C;
+import java.util.Objects;
+import io.ringfence.protocol.Payload;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * One of the partitions of a state machine.
+ *
+ * @param number from 0
+ * @param count of all partitions
+ */
+public record Partition(int number, int count) {
+    public static final int COUNT_MAX = 64;
+
+    /** A state machine that is not split. */
+    public static final Partition WHOLE = new Partition(0, 1);
+
+    /**
+     * The query with which a client learns the number of partitions from the placement table. The
+     * reply is that number as one byte, which is 0 while the table is empty.
+     */
+    public static final Payload COUNT_QUERY = Payload.utf8("ringfence: how many partitions?");
+
+    /** The partition of a key: the CRC-32C of its UTF-8 bytes, modulo the count. */
+    public static int of(String key, int count) {
+        CRC32C crc = new CRC32C();
+        crc.update(Objects.requireNonNull(key, "the key is null").getBytes(StandardCharsets.UTF_8));
+        return (int) (crc.getValue() % count);
+    }
+
+    /** The name of a partition's group. */
+    public static String name(String group, int number) {
+        return group + "-" + number;
+    }
+
+    /** Throws {@link IllegalArgumentException} if the key belongs to another partition. */
+    void requireOwn(String key) {
+        int owner = of(key, count);
+        if (owner == number) return;
+        throw new IllegalArgumentException(
+                "the command's key belongs to partition %d of %d, and not to partition %d: its sender has another key function"
+                        .formatted(owner, count, number));
+    }
+}

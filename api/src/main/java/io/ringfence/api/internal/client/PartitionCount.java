@@ -1,0 +1,79 @@
+package io.ringfence.api.internal.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import io.ringfence.api.Consistency;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Learns the number of partitions once, from any replica of the placement table. The number never
+ * changes, so it needs no leader. Thread-safe.
+ */
+final class PartitionCount {
+    private static final Duration ATTEMPT = Duration.ofSeconds(1);
+    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
+    private final String group;
+    private final Requester<?, ?> table;
+
+    /** The attempt that all callers share, or the one that succeeded. */
+    private volatile CompletableFuture<Outcome<Integer>> attempt = CompletableFuture.completedFuture(notYet("it was not asked"));
+
+    PartitionCount(String group, Requester<?, ?> table) {
+        this.group = group;
+        this.table = table;
+    }
+
+    /** {@code Done} with the number, or {@code Rejected}. */
+    CompletionStage<Outcome<Integer>> within(Deadline deadline) {
+        CompletableFuture<Outcome<Integer>> known = attempt;
+        if (known.getNow(null) instanceof Outcome.Done<Integer>) return known;
+        Outcome<Integer> late = known.getNow(notYet("no node has responded"));
+        return table.callbacks()
+                .until(deadline, current().copy(), late)
+                .thenCompose(outcome -> isWorthRetrying(outcome, deadline) ? within(deadline) : CompletableFuture.completedFuture(outcome));
+    }
+
+    private boolean isWorthRetrying(Outcome<Integer> outcome, Deadline deadline) {
+        return outcome instanceof Outcome.Rejected<Integer> rejected
+                && rejected.rejection() instanceof Rejection.NotServing
+                && !deadline.isOver()
+                && !table.isTerminated();
+    }
+
+    private synchronized CompletableFuture<Outcome<Integer>> current() {
+        if (attempt.isDone() && !(attempt.join() instanceof Outcome.Done<Integer>)) {
+            attempt = table.queryRaw(Partition.COUNT_QUERY, Consistency.LOCAL, ATTEMPT)
+                    .thenApply(this::count)
+                    .thenCompose(this::paced)
+                    .toCompletableFuture();
+        }
+        return attempt;
+    }
+
+    private CompletionStage<Outcome<Integer>> paced(Outcome<Integer> outcome) {
+        if (outcome instanceof Outcome.Done<Integer>) return CompletableFuture.completedFuture(outcome);
+        return table.callbacks().deliver(CompletableFuture.supplyAsync(() -> outcome, AFTER_A_PAUSE));
+    }
+
+    private Outcome<Integer> count(Outcome<Payload> outcome) {
+        if (outcome instanceof Outcome.Done<Payload> done && done.result().size() == 1) {
+            int count = done.result().byteAt(0);
+            return count == 0 ? notYet("not all initial nodes have started") : new Outcome.Done<>(count, done.at());
+        }
+        if (outcome instanceof Outcome.Rejected<Payload> rejected && !(rejected.rejection() instanceof Rejection.Failed)) {
+            return notYet(rejected.rejection().reason());
+        }
+        return new Outcome.Rejected<>(new Rejection.BadRequest("the group " + group + " has no partitions: use RingfenceClient.group"));
+    }
+
+    private static Outcome<Integer> notYet(String why) {
+        return new Outcome.Rejected<>(new Rejection.NotServing("the number of partitions is not known yet: " + why));
+    }
+}

@@ -1,0 +1,83 @@
+package io.ringfence.protocol.effects;
+
+import java.util.Optional;
+import io.ringfence.protocol.Payload;
+
+/**
+ * What makes a command a message between two partitions (ADR 0069). It travels in the command's
+ * metadata. The names of the outboxes for messages contain a dot, which no user's outbox does.
+ *
+ * @param from the sending partition
+ * @param previous the message before this one between the two partitions
+ * @param version the sender's active state machine version
+ */
+public record Envelope(int from, EventId previous, EventId id, int version) {
+    /** The outbox whose dead letters are the received commands that were rejected. */
+    public static final String PARKED = "messages.parked";
+
+    /** The name under which metrics show the outboxes to all receivers together. */
+    public static final String ALL_RECEIVERS = "to.*";
+
+    private static final String TO = "to.";
+
+    /** The outbox of the messages to that partition. */
+    public static String outboxTo(int partition) {
+        return TO + partition;
+    }
+
+    /** The name under which a receiver records the last message from that partition. */
+    public static String inboxFrom(int partition) {
+        return "from." + partition;
+    }
+
+    public static boolean isToPartition(String outbox) {
+        return outbox.startsWith(TO);
+    }
+
+    /** Takes the result of {@link #outboxTo}. */
+    public static int receiverOf(String outbox) {
+        return Integer.parseInt(outbox.substring(TO.length()));
+    }
+
+    /** Whether the outbox contains commands instead of events. */
+    public static boolean holdsCommands(String outbox) {
+        return outbox.indexOf('.') >= 0;
+    }
+
+    /** Empty for the command of a client. */
+    public static Optional<Envelope> of(Metadata metadata) {
+        String text = metadata.isEmpty() ? null : metadata.values().get(Metadata.ENVELOPE);
+        if (text == null) return Optional.empty();
+        String[] words = text.split(" ", -1);
+        return Optional.of(
+                new Envelope(
+                        Integer.parseInt(words[0]),
+                        id(words[1]),
+                        id(words[2]),
+                        Integer.parseInt(words[3])));
+    }
+
+    public Metadata around(Metadata metadata) {
+        String text = from + " " + previous + " " + id + " " + version;
+        return new Metadata(metadata.values().plus(Metadata.ENVELOPE, text));
+    }
+
+    /** The metadata of the command that caused the message. */
+    public static Metadata opened(Metadata metadata) {
+        return new Metadata(metadata.values().minus(Metadata.ENVELOPE));
+    }
+
+    /** The response to a message: the last message that the receiver has taken from its sender. */
+    public static Payload receipt(EventId last) {
+        return Payload.utf8(last.toString());
+    }
+
+    /** Reads a {@link #receipt}. */
+    public static EventId lastOf(Payload receipt) {
+        return id(receipt.utf8());
+    }
+
+    private static EventId id(String text) {
+        return EventId.parse(text).orElse(EventId.ZERO);
+    }
+}

@@ -1,0 +1,80 @@
+package io.ringfence.http.internal.status;
+
+import java.util.stream.IntStream;
+import io.ringfence.http.internal.message.JsonObject;
+import io.ringfence.internal.partition.NodeReport;
+import java.util.Optional;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.internal.partition.PartitionsView;
+import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.Row;
+
+/** The body of {@code /v1/partitions}. */
+public record PartitionsJson(String group, PartitionsView view) {
+    /** Messages degrade the health once the oldest has waited for this long. */
+    private static final long DELAYED_MILLIS = 10_000;
+
+    /** All nodes, and the rows of those partitions. */
+    public JsonObject of(IntStream partitions) {
+        return JsonObject.with("group", group)
+                .and("count", view.table().rows().size())
+                .and("health", health())
+                .and("nodes", view.table().nodes().keySet().stream().map(this::node).toList())
+                .and("partitions", partitions.mapToObj(this::row).toList());
+    }
+
+    private JsonObject health() {
+        int count = view.table().rows().size();
+        if (count == 0) return health("not-serving", "the partitions wait for all initial nodes");
+        int tolerated = view.tolerated();
+        long parked = view.partitions().mapToLong(p -> view.backlog(p).parked()).sum();
+        boolean delayed = view.partitions().anyMatch(p -> view.backlog(p).ageMillis() >= DELAYED_MILLIS);
+        String summary = (count - view.leaderless()) + " of " + count + " partitions serve";
+        if (view.leaderless() > 0) return health("not-serving", summary);
+        summary += tolerated == 0 ? ", no node may fail" : ", any " + tolerated + " node may fail";
+        if (delayed) summary += "; messages are held up";
+        if (parked > 0) summary += "; parked messages: " + parked;
+        return health(view.degraded() > 0 || delayed || parked > 0 ? "degraded" : "healthy", summary);
+    }
+
+    private static JsonObject health(String state, String summary) {
+        return JsonObject.with("state", state).and("summary", summary);
+    }
+
+    private JsonObject node(String node) {
+        Placement.Host host = view.table().nodes().get(node);
+        Optional<NodeReport> report = Optional.ofNullable(view.reports().get(node));
+        return JsonObject.with("node", node)
+                .and("zone", host.zone())
+                .and("reachable", view.up().contains(node))
+                .and("draining", host.draining())
+                .and("url", view.url(node))
+                .and("replicas", view.left(node))
+                .and("leaders", view.partitions().filter(p -> view.leader(p).equals(Optional.of(node))).count())
+                .and("liveBytes", report.map(NodeReport::liveBytes))
+                .and("freeBytes", report.map(NodeReport::freeBytes));
+    }
+
+    private JsonObject row(int p) {
+        Row row = view.table().rows().get(p);
+        NodeReport.Backlog backlog = view.backlog(p);
+        return JsonObject.with("partition", p)
+                .and("name", Partition.name(group, p))
+                .and("leader", view.leader(p))
+                .and("nodes", row.nodes())
+                .and("move", row.move().map(move -> JsonObject.with("from", move.from()).and("to", move.to())))
+                .and("replicas", view.table().nodes().keySet().stream().flatMap(node -> view.replica(node, p).map(each -> replica(node, each)).stream()).toList())
+                .and("messages", JsonObject.with("waiting", backlog.messages())
+                        .and("ageMillis", backlog.ageMillis())
+                        .and("parked", backlog.parked())
+                        .and("waitsFor", backlog.waitsFor()));
+    }
+
+    private static JsonObject replica(String node, NodeReport.Replica replica) {
+        return JsonObject.with("node", node)
+                .and("role", replica.role())
+                .and("ready", replica.ready())
+                .and("bytes", replica.bytes())
+                .and("receivedPercent", Optional.of(replica.receivedPercent()).filter(percent -> percent >= 0));
+    }
+}

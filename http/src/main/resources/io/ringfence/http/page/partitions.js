@@ -1,0 +1,89 @@
+import { byId, bytes, count, el, many, setText, show, span } from "./dom.js";
+
+/** Messages are normally delivered within this time. */
+const LATE_MILLIS = 10000;
+
+/** The partition of the key that was looked up. */
+let found = null;
+
+/** The page of a partition on its leader's node. Any other node redirects there. */
+function link(row, nodes, root) {
+  const url = nodes.find(n => n.node === row.leader)?.url ?? "";
+  const base = /^https?:\/\//.test(url) ? url + "/" : root;
+  return el("a", { href: base + "groups/" + row.name + "/" }, row.name);
+}
+
+function heading(node) {
+  const state = [node.zone, node.reachable ? "" : "down", node.draining ? "draining" : ""];
+  return el("th", { scope: "col", class: node.reachable ? null : "bad" },
+    el("b", {}, node.node), " " + state.filter(Boolean).join(", "),
+    el("small", {}, many(node.replicas, "replica", "replicas") + ", leads " + node.leaders),
+    node.liveBytes === null ? null : el("small", {}, bytes(node.liveBytes) + " of heap"));
+}
+
+/** The kind of a cell, and its text. */
+function role(row, node) {
+  const replica = row.replicas.find(r => r.node === node);
+  if (row.move?.to === node) {
+    const percent = replica?.receivedPercent ?? null;
+    return ["moving", "arriving" + (percent === null ? "" : ", " + percent + " %")];
+  }
+  if (!row.nodes.includes(node)) return replica ? ["moving", "deleting"] : [null, ""];
+  if (!replica) return ["missing", "down"];
+  if (row.move?.from === node) return ["moving", "leaving"];
+  if (row.leader === node) return ["leading", "leader"];
+  if (replica.ready) return ["following", "follower"];
+  return ["missing", replica.role === "failed" ? "failed" : "behind"];
+}
+
+function backlog({ waiting, ageMillis, parked, waitsFor }) {
+  const held = waitsFor.length ? ", held up by " + waitsFor.join(", ") : "";
+  return el("td", { class: ageMillis >= LATE_MILLIS || parked ? "warn" : null },
+    (waiting ? count(waiting) + " for " + span(ageMillis) + held : "–")
+    + (parked ? "; " + count(parked) + " parked" : ""));
+}
+
+function line(row, nodes, root) {
+  const size = Math.max(0, ...row.replicas.map(r => r.bytes));
+  return el("tr", { "aria-current": row.partition === found ? "true" : null },
+    el("th", { scope: "row" }, link(row, nodes, root)),
+    ...nodes.map(({ node }) => {
+      const [kind, text] = role(row, node);
+      return el("td", {}, kind ? el("span", { class: "cell " + kind }, text) : null);
+    }),
+    el("td", { class: "number" }, bytes(size)), backlog(row.messages));
+}
+
+export function showPartitions(placement, root) {
+  show("partitions", placement !== null);
+  setText("replicas-title", placement ? "Replicas of the placement table" : "Replicas");
+  if (!placement) return;
+  const { nodes, partitions } = placement;
+  const moves = partitions.filter(row => row.move)
+    .map(row => row.name + " from " + row.move.from + " to " + row.move.to);
+  show("moves", moves.length > 0);
+  setText("moves", "Moving " + moves.join(", ") + ".");
+  byId("grid").replaceChildren(
+    el("thead", {}, el("tr", {}, el("th", { scope: "col" }, "Partition"), ...nodes.map(heading),
+      el("th", { scope: "col", class: "number" }, "Stored"),
+      el("th", { scope: "col" }, "Messages waiting"))),
+    el("tbody", {}, ...partitions.map(row => line(row, nodes, root))));
+}
+
+/** Makes the form look up a key with that function, which fetches a path. */
+export function findKeys(read, root) {
+  byId("find-key").addEventListener("submit", async event => {
+    event.preventDefault();
+    try {
+      const query = new URLSearchParams({ key: byId("key-text").value });
+      const response = await read("v1/partitions?" + query);
+      const { nodes, partitions: [row] } = await response.json();
+      found = row?.partition ?? null;
+      byId("key-found").replaceChildren(...(row
+        ? ["It is in ", link(row, nodes, root), ", whose page has the inspector."]
+        : ["The partitions do not exist yet."]));
+    } catch (failure) {
+      setText("key-found", "The lookup failed: " + failure.message);
+    }
+  });
+}

@@ -1,0 +1,190 @@
+package io.ringfence.multijvm.scaling;
+
+import io.ringfence.multijvm.harness.ClusterPlan;
+import java.time.Duration;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.sample.LedgerNode;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.Map;
+import java.nio.file.Path;
+import io.ringfence.multijvm.harness.Report;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import io.ringfence.multijvm.harness.TestCluster;
+import java.util.TreeSet;
+import java.net.URI;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.Ledger;
+import io.ringfence.Ledger.Totals;
+import io.ringfence.multijvm.harness.Application;
+import io.ringfence.multijvm.harness.Login;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeProcess;
+
+/** Nodes of {@link LedgerNode}, and what an operator does with them. */
+final class LedgerCluster implements AutoCloseable {
+    private static final Duration COMMAND = Duration.ofMinutes(8);
+    private static final String STORED = "SELECT persistence_id FROM event_journal UNION SELECT persistence_id FROM snapshot UNION SELECT persistence_id FROM ringfence_chunk";
+
+    final TestCluster cluster;
+    private final List<String> initial;
+    private final int partitions;
+    private final Application application;
+    private int commands;
+
+    /** The first of the nodes runs the clients, and so is never killed. */
+    LedgerCluster(String name, int partitions, String... nodes) {
+        this.initial = List.of(nodes);
+        this.partitions = partitions;
+        this.cluster = TestCluster.prepare(new ClusterPlan(name, initial, List.of(), "default", List.of(), List.of(), false, Map.of()));
+        Application own = Application.of(LedgerNode.class, node -> List.of(node.dataDirectory(), node.httpPort(), partitions, String.join(",", initial)));
+        Path ledger = Path.of(URI.create(Ledger.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+        this.application = new Application(own.jar(), List.of(own.classes().get(0), ledger), own.words());
+    }
+
+    Node first() {
+        return cluster.node(initial.get(0));
+    }
+
+    void startAll() {
+        initial.forEach(this::start);
+        awaitEven(initial.size());
+    }
+
+    void start(String node) {
+        cluster.start(node, application, "-Dringfence.join=" + !initial.contains(node));
+    }
+
+    void add(String node) {
+        cluster.add(node);
+        start(node);
+        run("member", "add", node);
+    }
+
+    void remove(String node) {
+        run("member", "remove", node);
+        if (cluster.node(node).isRunning()) cluster.kill(node);
+        cluster.forget(node);
+    }
+
+    /** Starts a command against the first node. */
+    NodeProcess launch(String... words) {
+        return local(Stream.concat(Stream.of(words), Stream.of("--url", "http://127.0.0.1:" + first().httpPort())).toList());
+    }
+
+    private NodeProcess local(List<String> words) {
+        return NodeProcess.start(words, cluster.directory(), words.get(0) + "-" + ++commands);
+    }
+
+    List<String> run(String... words) {
+        return succeeded(launch(words));
+    }
+
+    static List<String> succeeded(NodeProcess command) {
+        int code = command.exitCode(COMMAND);
+        assertThat(code).as("%s %s", command.output(), command.errorOutput()).isZero();
+        return command.output();
+    }
+
+    static String failure(NodeProcess command) {
+        assertThat(command.exitCode(COMMAND)).isOne();
+        return String.join("\n", command.errorOutput());
+    }
+
+    NodeProcess restore(Path backup, String node) {
+        return local(List.of("restore", backup.toString(), "--replica", node, "--voters", String.join(",", initial), "--data-dir", cluster.node(node).dataDirectory().toString()));
+    }
+
+    static List<JsonNode> items(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false).toList();
+    }
+
+    JsonNode placement() {
+        return first().get("/v1/partitions");
+    }
+
+    /** The rows with a move. */
+    List<JsonNode> moving() {
+        return items(placement().path("partitions")).stream().filter(row -> row.path("move").isObject()).toList();
+    }
+
+    /** Waits until that many nodes have equal shares of the replicas and of the leaders. */
+    void awaitEven(int count) {
+        cluster.await(count + " nodes have even shares", () -> isEven(count));
+    }
+
+    boolean isEven(int count) {
+        JsonNode now = placement();
+        List<JsonNode> hosts = items(now.path("nodes")).stream().filter(node -> node.path("replicas").asInt() > 0).toList();
+        return now.path("health").path("state").asText().equals("healthy")
+                && hosts.size() == count
+                && isEven(hosts, "replicas", Math.min(3, initial.size()) * partitions)
+                && isEven(hosts, "leaders", partitions);
+    }
+
+    private static boolean isEven(List<JsonNode> hosts, String field, int total) {
+        IntSummaryStatistics all = hosts.stream().mapToInt(node -> node.path(field).asInt()).summaryStatistics();
+        return all.getSum() == total && all.getMax() - all.getMin() <= 1;
+    }
+
+    /** Waits until the node's database has rows of exactly the partitions that it hosts. */
+    void awaitRowsFreed(String node) {
+        Set<String> hosted = new TreeSet<>(Set.of("ringfence|ledger|" + node));
+        for (JsonNode row : placement().path("partitions")) {
+            if (items(row.path("nodes")).stream().anyMatch(each -> each.asText().equals(node))) {
+                hosted.add("ringfence|" + row.path("name").asText() + "|" + node);
+            }
+        }
+        Login database = Login.to(cluster.node(node));
+        cluster.await(node + " stores only " + hosted, () -> hosted.equals(new TreeSet<>(database.column(STORED))));
+    }
+
+    long liveMebibytes(String node) {
+        return Long.parseLong(cluster.node(node).process().ask("heap")) >> 20;
+    }
+
+    /** Waits for further transfers, and returns how many were done. */
+    long awaitTransfers() {
+        LongSupplier done = () -> Long.parseLong(first().process().ask("done"));
+        long before = done.getAsLong();
+        cluster.await("transfers are done", () -> done.getAsLong() >= before + 50);
+        return done.getAsLong();
+    }
+
+    /** Stops the clients, and checks that each of their transfers has arrived once. */
+    void haltAndCheck() {
+        long[] outcomes = numbers("halt");
+        Totals totals = awaitExact();
+        assertThat(totals.sent()).isBetween(outcomes[0], outcomes[0] + outcomes[1]);
+        Report.line("%d transfers arrived once and in order; %d outcomes were unknown", totals.sent(), outcomes[1]);
+    }
+
+    /** Waits until no transfer is in flight. */
+    Totals awaitExact() {
+        cluster.await("all transfers have arrived", () -> {
+            Totals now = totals();
+            return now.received() >= now.sent();
+        });
+        Totals totals = totals();
+        assertThat(totals).isEqualTo(Totals.after(totals.sent()));
+        return totals;
+    }
+
+    private Totals totals() {
+        long[] all = numbers("totals");
+        return new Totals(all[0], all[1], all[2], all[3]);
+    }
+
+    private long[] numbers(String topic) {
+        return Stream.of(first().process().ask(topic).split(" ", -1)).mapToLong(Long::parseLong).toArray();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

@@ -1,0 +1,160 @@
+package io.ringfence.multijvm.scaling;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.function.BooleanSupplier;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.io.IOException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.nio.file.Path;
+import io.ringfence.multijvm.harness.Report;
+import java.nio.file.StandardCopyOption;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+
+import static io.ringfence.multijvm.scaling.LedgerCluster.failure;
+import static io.ringfence.multijvm.scaling.LedgerCluster.succeeded;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.NodeProcess;
+
+/** Partitions move under transfers, while the nodes of the moves are killed and paused. */
+class ScalingIT {
+    @TempDir Path backups;
+    private LedgerCluster ledger;
+    private int faults;
+
+    @AfterEach
+    void end() {
+        ledger.close();
+    }
+
+    @Test
+    void aNodeTakesThePlaceOfAnotherAndABackupRestoresToOneNode() throws IOException {
+        ledger = new LedgerCluster("scaling-small", 4, "r1", "r2", "r3");
+        ledger.startAll();
+        ledger.first().process().ask("fill", 8);
+        ledger.first().process().ask("transfer");
+
+        ledger.add("r4");
+        disturbUntil(() -> ledger.isEven(4), 1);
+        drainAndRemove("r2", 8, 1);
+        ledger.awaitEven(3);
+
+        restoreTo(backUp(), 4, "n1");
+        assertThat(faults).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("release")
+    void threeNodesGrowToSixAndShrinkToFour() {
+        ledger = new LedgerCluster("scaling", 12, "r1", "r2", "r3");
+        ledger.startAll();
+        ledger.first().process().ask("fill", 24);
+        ledger.first().process().ask("transfer");
+        long before = ledger.liveMebibytes("r1");
+
+        List.of("r4", "r5", "r6").forEach(ledger::add);
+        disturbUntil(() -> ledger.isEven(6), 5);
+        ledger.cluster.nodes().forEach(node -> ledger.awaitRowsFreed(node.replica()));
+        awaitHeapBelow("r1", before - 24 / 3);
+
+        drainAndRemove("r2", 12, 3);
+        ledger.cluster.kill("r3");
+        assertThat(ledger.run("drain", "r3")).singleElement().asString().startsWith("r3 is empty");
+        ledger.remove("r3");
+        ledger.awaitEven(4);
+
+        ledger.haltAndCheck();
+        ledger.cluster.nodes().forEach(node -> ledger.awaitRowsFreed(node.replica()));
+        ledger.cluster.await("the table has three voters again", () -> ledger.first().get("/v1/members").path("voters").size() == 3);
+        assertThat(faults).isGreaterThanOrEqualTo(4);
+    }
+
+    @Test
+    @Tag("release")
+    void aBackupOfSixNodesRestoresToFour() throws IOException {
+        ledger = new LedgerCluster("scaling-backup", 12, "r1", "r2", "r3", "r4", "r5", "r6");
+        ledger.startAll();
+        ledger.first().process().ask("transfer");
+
+        restoreTo(backUp(), 12, "n1", "n2", "n3", "n4");
+    }
+
+    /** {@code mebibytes} is about what the node stores. */
+    private void drainAndRemove(String node, int mebibytes, int faultsMax) {
+        assertThat(failure(ledger.launch("member", "remove", node))).contains("drain " + node);
+        long before = ledger.liveMebibytes(node);
+        NodeProcess drain = ledger.launch("drain", node);
+        disturbUntil(() -> !drain.isAlive(), faultsMax);
+        succeeded(drain);
+        assertThat(drain.errorOutput()).anyMatch(line -> line.startsWith("replicas left on " + node));
+        ledger.cluster.await(node + " runs", () -> !ledger.cluster.node(node).get("/v1/partitions").isMissingNode());
+        ledger.awaitRowsFreed(node);
+        awaitHeapBelow(node, before - mebibytes / 2);
+        ledger.remove(node);
+    }
+
+    private void awaitHeapBelow(String node, long mebibytes) {
+        ledger.cluster.await(node + " has less than " + mebibytes + " MiB", () -> ledger.liveMebibytes(node) < mebibytes);
+        Report.line("%s has %d MiB of heap, which had to be below %d MiB", node, ledger.liveMebibytes(node), mebibytes);
+    }
+
+    /** Hits the target, the source and the leader of a move in turn, with kills and pauses. */
+    private void disturbUntil(BooleanSupplier finished, int faultsMax) {
+        int last = faults + faultsMax;
+        ledger.cluster.await("the moves have finished", Duration.ofMinutes(10), () -> {
+            if (faults < last) ledger.moving().stream().findFirst().ifPresent(this::disturb);
+            return finished.getAsBoolean();
+        });
+    }
+
+    private void disturb(JsonNode row) {
+        JsonNode move = row.path("move");
+        List<JsonNode> involved = List.of(move.path("to"), move.path("from"), row.path("leader"));
+        String named = involved.get(faults % involved.size()).asText();
+        boolean spared = named.equals(ledger.first().replica()) || ledger.cluster.node(named) == null;
+        String victim = spared ? move.path("to").asText() : named;
+        if (victim.equals(ledger.first().replica())) return;
+        boolean kills = faults++ % 2 == 0;
+        Report.line("%s %s while %s moves: %s", kills ? "killing" : "pausing", victim, row.path("name"), move);
+        if (kills) ledger.cluster.kill(victim);
+        else ledger.cluster.pause(victim);
+        // Clients get stuck at the partitions that it leads, so this includes their failovers.
+        ledger.awaitTransfers();
+        if (kills) ledger.start(victim);
+        else ledger.cluster.resume(victim);
+        ledger.cluster.await(victim + " is ready", () -> ledger.cluster.node(victim).get("/health/ready").path("ready").asBoolean());
+    }
+
+    /** Returns the number of transfers that were done before the second of two backups. */
+    private long backUp() {
+        ledger.awaitTransfers();
+        ledger.run("backup", backups.resolve("earlier").toString());
+        long done = ledger.awaitTransfers();
+        ledger.run("backup", backups.resolve("later").toString());
+        ledger.haltAndCheck();
+        return done;
+    }
+
+    private void restoreTo(long transfers, int partitions, String... nodes) throws IOException {
+        ledger.close();
+        ledger = new LedgerCluster("restored-" + nodes.length, partitions, nodes);
+        Path mixed = backups.resolve("earlier");
+        Files.copy(backups.resolve("later/ledger-1.backup"), mixed.resolve("ledger-1.backup"), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(failure(ledger.restore(mixed, nodes[0]))).contains("different moments", "ledger-1.backup", "to partition 1 would have arrived");
+
+        Stream.of(nodes).map(node -> ledger.restore(backups.resolve("later"), node)).toList().forEach(LedgerCluster::succeeded);
+        ledger.startAll();
+        long restored = ledger.awaitExact().sent();
+        assertThat(restored).isGreaterThanOrEqualTo(transfers);
+
+        ledger.first().process().ask("transfer");
+        ledger.awaitTransfers();
+        ledger.first().process().ask("halt");
+        assertThat(ledger.awaitExact().sent()).isGreaterThan(restored);
+    }
+}

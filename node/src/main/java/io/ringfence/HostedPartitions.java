@@ -1,0 +1,153 @@
+package io.ringfence;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import io.ringfence.api.Consistency;
+import io.ringfence.api.internal.client.Deadline;
+import java.time.Duration;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.api.EventSourced;
+import io.ringfence.api.internal.EventSourcedMachine;
+import java.util.function.Function;
+import io.ringfence.api.GroupClient;
+import io.ringfence.api.GroupMessage;
+import java.util.List;
+import java.util.Map;
+import io.ringfence.internal.NodeGroups;
+import io.ringfence.internal.partition.NodePartitions;
+import io.micrometer.observation.ObservationRegistry;
+import java.util.Optional;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.api.PartitionedClient;
+import java.nio.file.Path;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.internal.metrics.Traces;
+
+/**
+ * The partitions of one group of a {@link ReplicaHost}. It stays valid when the host replaces its
+ * actor system, but the results of {@link #forKey}, {@link #partitions} and {@link #ref} do not.
+ * Thread-safe.
+ *
+ * @param <C> commands and queries
+ * @param <R> replies
+ */
+public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
+    private final Group<?, C, R> group;
+    private final Path directory;
+    private final Traces traces;
+    private final HostedGroup<?, ?> table;
+    private volatile Optional<NodePartitions<C, R>> current = Optional.empty();
+    private volatile String url = "";
+
+    HostedPartitions(Group<?, C, R> group, Path directory, BooleanSupplier isClosing, ObservationRegistry observations) {
+        this.group = group;
+        this.directory = directory;
+        this.traces = new Traces(observations, group.name());
+        this.table = new HostedGroup<>(NodeGroups.tableOf(group), isClosing, observations, Optional.of(this));
+    }
+
+    Group<?, C, R> description() {
+        return group;
+    }
+
+    HostedGroup<?, ?> table() {
+        return table;
+    }
+
+    void start(ActorSystem<?> next) {
+        current = Optional.of(Ringfence.get(next).partitions(group, directory, () -> url));
+    }
+
+    Readiness readiness() {
+        return current.orElseThrow().readiness();
+    }
+
+    /**
+     * The partitions on the current actor system; empty while there is none.
+     *
+     * @hidden
+     */
+    public Optional<NodePartitions<C, R>> current() {
+        return table.current().flatMap(any -> current);
+    }
+
+    /**
+     * Tells the other nodes where this node's server for operators is.
+     *
+     * @hidden
+     */
+    public void servedAt(String operatorUrl) {
+        url = operatorUrl;
+    }
+
+    /** The number of partitions. */
+    public int count() {
+        return group.partitions();
+    }
+
+    /** Waits while this node is not a cluster member. */
+    private <T> CompletionStage<Outcome<T>> request(Deadline deadline, Function<PartitionRouter<C, R>, CompletionStage<Outcome<T>>> send) {
+        return table.request(deadline, handle -> send.apply(current.orElseThrow().router()));
+    }
+
+    /** For what the router itself does not return as an outcome. */
+    private CompletionStage<Outcome<PartitionRouter<C, R>>> router(Deadline deadline) {
+        return request(deadline, router -> CompletableFuture.completedFuture(new Outcome.Done<>(router, EntryId.ZERO)));
+    }
+
+    @Override
+    public CompletionStage<Outcome<R>> submit(C command, Map<String, String> metadata, Duration within) {
+        Deadline deadline = Deadline.after(within);
+        return traces.submit(command, metadata, all -> request(deadline, router -> router.submit(command, all, deadline)));
+    }
+
+    @Override
+    public CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within) {
+        Deadline deadline = Deadline.after(within);
+        return request(deadline, router -> router.query(query, consistency, deadline.left()));
+    }
+
+    @Override
+    public CompletionStage<List<Outcome<R>>> queryAll(C query, Duration within) {
+        Deadline deadline = Deadline.after(within);
+        return router(deadline).thenCompose(router -> router.map(ready -> ready.queryAll(query, deadline.left()))
+                .orElseGet(failed -> CompletableFuture.completedFuture(List.of(Requester.notDone(failed)))));
+    }
+
+    @Override
+    public CompletionStage<GroupClient<C, R>> forKey(String key, Duration within) {
+        Deadline deadline = Deadline.after(within);
+        return router(deadline).thenCompose(router -> router.orElseThrow().forKey(key, deadline.left()));
+    }
+
+    @Override
+    public CompletionStage<List<GroupClient<C, R>>> partitions(Duration within) {
+        Deadline deadline = Deadline.after(within);
+        return router(deadline).thenCompose(router -> router.orElseThrow().partitions(deadline.left()));
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * @throws IllegalStateException until {@link ReplicaSetup#start} has returned. Actors that start
+     *     earlier use {@link io.ringfence.api.RingfenceClient#partitioned}
+     */
+    @Override
+    public ActorRef<GroupMessage<C, R>> ref() {
+        return current.orElseThrow(() -> new IllegalStateException("the node is starting")).router().ref();
+    }
+
+    /**
+     * Like {@link HostedGroup#deliver}, for every partition that this node leads. The handler is
+     * called on a thread for each partition. A command that it returns is decided by that partition.
+     */
+    public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
+        EventSourcedMachine.require(group.name(), group.machine(), machine);
+        return table.addHandler(outbox, handle -> current.orElseThrow().onEachReplica(replica -> replica.deliver(machine, outbox)));
+    }
+}

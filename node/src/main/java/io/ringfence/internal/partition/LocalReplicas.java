@@ -1,0 +1,200 @@
+package io.ringfence.internal.partition;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import io.ringfence.api.internal.client.ClientRequest;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import akka.actor.CoordinatedShutdown;
+import io.ringfence.api.internal.client.Deadline;
+import java.time.Duration;
+import java.util.function.Function;
+import io.ringfence.GroupHandle;
+import java.util.HashMap;
+import io.ringfence.protocol.partition.HostingRules;
+import java.util.stream.IntStream;
+import io.ringfence.persistence.Journal;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import io.ringfence.protocol.Members;
+import io.ringfence.internal.message.MembersFormat;
+import io.ringfence.internal.config.NodeHeap;
+import java.util.Optional;
+import io.ringfence.api.Outcome;
+import io.ringfence.persistence.Ownership;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.PlacementChange;
+import io.ringfence.Registration;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.persistence.snapshot.ReplicaRows;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.partition.Row;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.ringfence.protocol.partition.HostingRules.Evidence;
+import io.ringfence.protocol.partition.HostingRules.Held;
+/**
+ * Starts, stops and deletes the replicas of this node, as {@link HostingRules} decides. Only {@link
+ * #running} and {@link #onEach} are thread-safe.
+ */
+final class LocalReplicas<C, R> {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** The last writes of a stopped replica may still be on their way to the database. */
+    private static final Duration SETTLING = Duration.ofSeconds(2);
+
+    /** Finds the rows of a write that took even longer. */
+    private static final Duration RESCAN = Duration.ofSeconds(20);
+
+    private record Subject(int partition) {}
+
+    private final PartitionHost<C, R> host;
+    private final TableClient table;
+    private final PartitionRouter<C, R> router;
+    private final MessageGate gate;
+    private final Errands errands;
+    private final ReplicaRows rows;
+    private final Held[] held;
+    private final List<Forwarders> forwarders;
+    private final Map<Integer, RunningReplica<C, R>> running = new ConcurrentHashMap<>();
+    private final ReplicaTasks<C, R> tasks = new ReplicaTasks<>();
+    private final Map<Integer, Row> announced = new HashMap<>();
+    private Optional<Deadline> scanAt = Optional.of(Deadline.after(Duration.ZERO));
+    private boolean scanned;
+
+    LocalReplicas(PartitionHost<C, R> host, TableClient table, PartitionRouter<C, R> router, MessageGate gate, Errands errands) {
+        this.host = host;
+        this.table = table;
+        this.router = router;
+        this.gate = gate;
+        this.errands = errands;
+        this.rows = new ReplicaRows(Journal.database(host.config()));
+        this.held = new Held[host.count()];
+        Arrays.fill(held, Held.NOTHING);
+        this.forwarders = IntStream.range(0, host.count()).mapToObj(p -> new Forwarders(host.system(), host.nameOf(p))).toList();
+    }
+
+    Map<Integer, RunningReplica<C, R>> running() {
+        return Collections.unmodifiableMap(running);
+    }
+
+    /** Registers something with each replica that runs now or later. */
+    Registration onEach(Function<GroupHandle<C, R>, Registration> registering) {
+        return tasks.add(registering);
+    }
+
+    void reconcile(Placement placement) {
+        if (scanAt.filter(Deadline::isOver).isPresent()) scan();
+        for (int p = 0; p < held.length; p++) {
+            Row row = placement.rows().get(p);
+            if (errands.isFree(new Subject(p))) step(p, row, Optional.empty());
+            RunningReplica<C, R> replica = running.get(p);
+            if (replica == null) continue;
+            forwarders.get(p).takeClients(row.nodes().contains(host.here()) || replica.leads());
+            if (!row.equals(announced.put(p, row))) replica.peersChanged();
+        }
+    }
+
+    private void scan() {
+        Set<String> stored = rows.stored(IntStream.range(0, held.length).mapToObj(this::persistenceId).toList());
+        for (int p = 0; p < held.length; p++) {
+            if (held[p] != Held.NOTHING || !stored.contains(persistenceId(p))) continue;
+            held[p] = scanned ? Held.RETIRED : Held.STORED;
+        }
+        scanned = true;
+        scanAt = Optional.empty();
+    }
+
+    private String persistenceId(int partition) {
+        return Journal.persistenceId(host.nameOf(partition), ReplicaId.of(host.here()));
+    }
+
+    private void step(int p, Row row, Optional<Evidence> evidence) {
+        switch (HostingRules.ALL.next(row, host.here(), held[p], evidence)) {
+            case NONE -> evidence.ifPresentOrElse(any -> errands.rest(new Subject(p), RETRY), () -> recover(p, row));
+            case CONFIRM -> confirm(p);
+            case START_JOINER -> start(p, Roster.joining(host.nameOf(p)), Held.JOINER);
+            case START_FOUNDER -> start(p, Roster.of(host.nameOf(p), row.nodes().toArray(String[]::new)), Held.FOUNDER);
+            case STOP -> stop(p, Held.STORED);
+            case RETIRE -> stop(p, Held.RETIRED);
+            case DELETE -> delete(p);
+        }
+    }
+
+    /** After {@code recover-group}, the empty replicas of the row have to bootstrap again. */
+    private void recover(int p, Row row) {
+        RunningReplica<C, R> replica = running.get(p);
+        if (replica == null || !row.bootstrapped() || !replica.isRecoverySource()) return;
+        errands.run(new Subject(p), table.submit(new PlacementChange.Recover(p), TableClient.TIMEOUT));
+    }
+
+    private void confirm(int p) {
+        CompletionStage<Runnable> next = table.read(TableClient.TIMEOUT).thenCompose(read -> {
+            boolean current = read instanceof Outcome.Done<Placement>;
+            Row row = read.orElseGet(failed -> table.newest()).rows().get(p);
+            CompletionStage<Optional<Members>> members = current && !row.involves(host.here()) ? members(p) : CompletableFuture.completedFuture(Optional.empty());
+            return members.thenApply(said -> () -> step(p, row, Optional.of(new Evidence(current, said))));
+        });
+        errands.run(new Subject(p), next, Runnable::run);
+    }
+
+    private CompletionStage<Optional<Members>> members(int p) {
+        return router.partition(p).requester()
+                .requestRaw(ClientRequest.Kind.MEMBERS, Payload.EMPTY, TableClient.TIMEOUT)
+                .thenApply(said -> Requester.mapped(said, MembersFormat::members).map(Optional::of).orElseGet(failed -> Optional.empty()));
+    }
+
+    private void start(int p, Roster roster, Held as) {
+        if (CoordinatedShutdown.get(host.system()).getShutdownReason().isPresent()) return;
+        RunningReplica<C, R> replica = host.starter().start(host.machine().in(new Partition(p, held.length)), roster, () -> peers(p));
+        held[p] = as;
+        running.put(p, replica);
+        forwarders.get(p).to(replica.actor());
+        Courier courier = new Courier(p, replica, to -> router.partition(to).requester(), gate);
+        tasks.started(replica.handle(), replica.handle().whileLeading("messages", courier));
+    }
+
+    private Set<ReplicaId> peers(int p) {
+        Row row = table.newest().rows().get(p);
+        return Stream.concat(row.nodes().stream(), row.move().map(Row.Move::to).stream()).map(ReplicaId::of).collect(Collectors.toSet());
+    }
+
+    private void stop(int p, Held as) {
+        RunningReplica<C, R> replica = running.remove(p);
+        held[p] = as;
+        forwarders.get(p).clear();
+        tasks.stopped(replica.handle());
+        errands.run(new Subject(p), host.starter().stop(replica), stopped -> errands.rest(new Subject(p), SETTLING));
+    }
+
+    private void delete(int p) {
+        errands.rest(new Subject(p), RETRY);
+        Optional<Ownership> ownership = host.ownership().get();
+        if (ownership.isEmpty()) return;
+        scanAt = Optional.of(Deadline.after(RESCAN));
+        rows.delete(persistenceId(p), ownership.get());
+        held[p] = Held.NOTHING;
+        NodeHeap.of(host.system()).freed();
+        LOG.info("deleted the replica of {}, which has moved to other nodes", host.nameOf(p));
+    }
+
+    List<NodeReport.Replica> report() {
+        List<NodeReport.Replica> all = new ArrayList<>();
+        for (int p = 0; p < held.length; p++) {
+            if (running.containsKey(p)) all.add(NodeReport.Replica.of(p, running.get(p).shared()));
+            else if (held[p] == Held.RETIRED) all.add(NodeReport.Replica.deleting(p));
+        }
+        return all;
+    }
+}

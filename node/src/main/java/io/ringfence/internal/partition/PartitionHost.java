@@ -1,0 +1,49 @@
+package io.ringfence.internal.partition;
+
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.Config;
+import io.ringfence.api.internal.EventSourcedMachine;
+import java.util.List;
+import io.ringfence.internal.metrics.MeterFactory;
+import java.util.Optional;
+import io.ringfence.persistence.Ownership;
+import io.ringfence.api.internal.Partition;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+
+/**
+ * What the partitions of one group get from their node.
+ *
+ * @param voters the initial nodes
+ * @param ownership of the node's data; empty while it is lost
+ * @param directory the data directory
+ * @param url of the node's server for operators; empty without one
+ */
+public record PartitionHost<C, R>(
+        ActorSystem<?> system,
+        EventSourcedMachine<?, C, ?, R> machine,
+        int count,
+        List<String> voters,
+        RunningReplica<PlacementMachine.Request, PlacementMachine.Reply> table,
+        RunningReplica.Starter starter,
+        Supplier<Optional<Ownership>> ownership,
+        MeterFactory meters,
+        Path directory,
+        Supplier<String> url) {
+    String group() {
+        return table.shared().group();
+    }
+
+    /** The id of this node's replicas. */
+    String here() {
+        return table.shared().replica().name();
+    }
+
+    Config config() {
+        return system.settings().config();
+    }
+
+    String nameOf(int partition) {
+        return Partition.name(group(), partition);
+    }
+}

@@ -1,0 +1,81 @@
+package io.ringfence.internal.partition;
+
+import akka.actor.typed.ActorRef;
+import io.ringfence.api.internal.client.ClientRequest;
+import java.util.concurrent.CompletionStage;
+import java.time.Duration;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.internal.message.GroupActorMessage;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.GroupHandle;
+import io.ringfence.protocol.Index;
+import io.ringfence.internal.message.LeadershipTransferMessage;
+import io.ringfence.protocol.MemberChange;
+import io.ringfence.protocol.log.MemberHistory;
+import io.ringfence.protocol.Members;
+import io.ringfence.internal.message.MembersFormat;
+import java.util.Optional;
+import io.ringfence.api.Outcome;
+import io.ringfence.protocol.Payload;
+import io.ringfence.internal.context.PublishedState;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.protocol.Roster;
+import java.util.Set;
+import io.ringfence.api.StateMachine;
+import java.util.function.Supplier;
+
+/**
+ * A replica that runs on this node.
+ *
+ * @param actor the parent of its actors
+ * @param requester sends requests past the checks of the handle
+ */
+public record RunningReplica<C, R>(GroupContext shared, GroupHandle<C, R> handle, ActorRef<GroupActorMessage> actor, GroupActorMessage.Refs refs, Requester<C, R> requester) {
+    /** Starts and stops the replicas of partitions. */
+    public interface Starter {
+        /**
+         * Blocks for a moment.
+         *
+         * @param peers the replicas that the placement table names now
+         */
+        <C, R> RunningReplica<C, R> start(StateMachine<?, C, R> machine, Roster roster, Supplier<Set<ReplicaId>> peers);
+
+        /** Completes when all actors have stopped, and the replica's metrics are removed. */
+        CompletionStage<?> stop(RunningReplica<?, ?> replica);
+    }
+
+    /** The members as of the commit index of the leader on this node. */
+    record Led(Members committed, Members latest, long epoch, long commitIndex) {}
+
+    boolean leads() {
+        return shared.published().fence().isPresent();
+    }
+
+    /** Empty unless this node's leader serves, and the replica knows that. */
+    Optional<Led> led() {
+        Optional<EntryId> fence = shared.published().fence();
+        Optional<PublishedState.View> view = shared.published().replica();
+        if (fence.isEmpty() || view.isEmpty()) return Optional.empty();
+        ReplicaState state = view.get().state();
+        Index commit = view.get().applied().index();
+        if (commit.isBefore(fence.get().index())) return Optional.empty();
+        MemberHistory history = state.log().memberHistory();
+        return state.founding().map(group -> new Led(history.members(group, commit), history.members(group), fence.get().epoch().value(), commit.value()));
+    }
+
+    boolean isRecoverySource() {
+        return shared.published().replica().filter(view -> view.state().isRecoverySource()).isPresent();
+    }
+
+    /** Makes the leader on this node look for the nodes of its group again. */
+    void peersChanged() {
+        refs.leadership().tell(new LeadershipTransferMessage.NodeJoined());
+    }
+
+    CompletionStage<Outcome<Payload>> change(MemberChange change, EntryId ifAt, Duration within) {
+        Payload request = MembersFormat.encode(change, Optional.of(ifAt));
+        return requester.requestRaw(ClientRequest.Kind.CHANGE_MEMBERS, request, within);
+    }
+}

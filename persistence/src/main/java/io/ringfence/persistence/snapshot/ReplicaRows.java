@@ -1,0 +1,97 @@
+package io.ringfence.persistence.snapshot;
+
+import java.util.ArrayList;
+import io.ringfence.persistence.ChunkFailure;
+import java.sql.Connection;
+import io.ringfence.persistence.Database;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import io.ringfence.persistence.Ownership;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Set;
+import java.sql.Statement;
+
+/** Finds and deletes all that a node's database stores of a replica. Its methods block. */
+public record ReplicaRows(Database database) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String STORED =
+            """
+            SELECT id FROM unnest(?) AS id
+            WHERE EXISTS (SELECT FROM event_journal WHERE persistence_id = id)
+               OR EXISTS (SELECT FROM snapshot WHERE persistence_id = id)
+               OR EXISTS (SELECT FROM ringfence_chunk WHERE persistence_id = id)
+            """;
+
+    /** One statement, and so one transaction. A new claim fences the chunk store that is open. */
+    private static final String DELETE =
+            """
+            WITH events AS (DELETE FROM event_journal WHERE persistence_id = ?),
+                 checkpoints AS (DELETE FROM snapshot WHERE persistence_id = ?),
+                 claim AS (UPDATE ringfence_chunk_claim SET claim = claim + 1
+                           WHERE persistence_id = ?)
+            DELETE FROM ringfence_chunk WHERE persistence_id = ? RETURNING file
+            """;
+
+    private static final int DELETE_PARAMETERS = 4;
+
+    /**
+     * Those of the persistence ids that have any row.
+     *
+     * @throws ChunkFailure.Unavailable if the database does not respond
+     */
+    public Set<String> stored(List<String> persistenceIds) {
+        try (Connection connection = database.connect(TIMEOUT);
+                PreparedStatement query = connection.prepareStatement(STORED)) {
+            query.setArray(1, connection.createArrayOf("varchar", persistenceIds.toArray()));
+            return Set.copyOf(texts(query));
+        } catch (SQLException e) {
+            throw new ChunkFailure.Unavailable("looking for replicas: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Deletes the journal and the snapshots of a replica that has stopped.
+     *
+     * @param ownership if it is a session lock, a process that has lost the lock deletes nothing
+     * @throws ChunkFailure.Unavailable if it is unknown whether the rows were deleted
+     */
+    public void delete(String persistenceId, Ownership ownership) {
+        String doing = "deleting a replica";
+        try (Connection connection = database.connect(TIMEOUT)) {
+            connection.setAutoCommit(false);
+            List<String> files = delete(connection, persistenceId);
+            // The lock's own session must stay free, because every response waits for it.
+            if (ownership instanceof ChunkConnections.LockSession lock) {
+                lock.run(doing, ReplicaRows::ping);
+            }
+            connection.commit();
+            new ChunkFiles(database.files()).remove(files);
+        } catch (SQLException e) {
+            throw new ChunkFailure.Unavailable(doing + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static boolean ping(Connection session) throws SQLException {
+        try (Statement statement = session.createStatement()) {
+            return statement.execute("SELECT 1");
+        }
+    }
+
+    private static List<String> delete(Connection connection, String id) throws SQLException {
+        try (PreparedStatement delete = connection.prepareStatement(DELETE)) {
+            for (int i = 1; i <= DELETE_PARAMETERS; i++) delete.setString(i, id);
+            return texts(delete);
+        }
+    }
+
+    private static List<String> texts(PreparedStatement statement) throws SQLException {
+        List<String> texts = new ArrayList<>();
+        try (ResultSet row = statement.executeQuery()) {
+            while (row.next()) Optional.ofNullable(row.getString(1)).ifPresent(texts::add);
+        }
+        return texts;
+    }
+}

@@ -1,0 +1,68 @@
+package io.ringfence.protocol.partition;
+
+import io.ringfence.protocol.effects.Acknowledgement;
+import java.util.ArrayList;
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.EventId;
+import java.util.List;
+import io.ringfence.protocol.effects.Metadata;
+import java.util.Optional;
+import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.PendingEffects;
+
+/**
+ * The sender's side of the messages from one partition to another, for one epoch of the sender (ADR
+ * 0069). It reads only the committed outboxes.
+ *
+ * @param position the last message that the receiver is known to have taken
+ */
+public record Channel(int from, int to, EventId position) {
+    private static final long BATCH_BYTES_MAX = 256 << 10;
+
+    /** One message, as a command for the receiver. */
+    public record Letter(Payload command, Metadata metadata) {}
+
+    public static Channel open(int from, int to, PendingEffects committed) {
+        return new Channel(from, to, committed.written(Envelope.outboxTo(to)));
+    }
+
+    public String outbox() {
+        return Envelope.outboxTo(to);
+    }
+
+    /** The next messages, each of which names the one before it. */
+    public List<Letter> next(PendingEffects committed, int version, int countMax) {
+        List<Letter> batch = new ArrayList<>();
+        EventId previous = position;
+        long bytes = 0;
+        for (OutboxEvent each : committed.outbox(outbox()).eventsAfter(position)) {
+            Envelope envelope = new Envelope(from, previous, each.id(), version);
+            batch.add(new Letter(each.event(), envelope.around(each.metadata())));
+            previous = each.id();
+            bytes += each.sizeBytes();
+            if (batch.size() == countMax || bytes >= BATCH_BYTES_MAX) break;
+        }
+        return batch;
+    }
+
+    /**
+     * Whether the receipt fits the messages that this partition has sent. Otherwise one of the two
+     * partitions has lost committed entries.
+     */
+    public boolean continuesAt(EventId receipt, PendingEffects committed) {
+        if (!receipt.isAfter(position)) return receipt.equals(position);
+        return committed.outbox(outbox()).contains(receipt) || committed.written(outbox()).equals(receipt);
+    }
+
+    public Channel at(EventId receipt) {
+        return new Channel(from, to, receipt);
+    }
+
+    /** Removes the messages that the receiver has taken; empty if the outbox has none of them. */
+    public Optional<Acknowledgement> acknowledgement(PendingEffects committed) {
+        return committed.outbox(outbox()).oldest()
+                .filter(oldest -> !oldest.id().isAfter(position))
+                .map(oldest -> new Acknowledgement(outbox(), position, true));
+    }
+}
