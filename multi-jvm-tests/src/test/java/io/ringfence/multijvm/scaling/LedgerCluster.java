@@ -1,5 +1,6 @@
 package io.ringfence.multijvm.scaling;
 
+import java.util.IntSummaryStatistics;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;

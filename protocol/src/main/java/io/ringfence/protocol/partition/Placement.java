@@ -72,8 +72,15 @@ public record Placement(long revision, SortedMap<String, Host> nodes, List<Row> 
 
     /** How many of those nodes are in the zone of an earlier one. */
     int zoneConflicts(List<String> some) {
-        List<String> zones = some.stream().filter(nodes::containsKey).map(node -> nodes.get(node).zone()).filter(zone -> !zone.isEmpty()).toList();
-        return zones.size() - new TreeSet<>(zones).size();
+        List<String> zones = new ArrayList<>();
+        int conflicts = 0;
+        for (String node : some) {
+            Host host = nodes.get(node);
+            if (host == null || host.zone().isEmpty()) continue;
+            if (zones.contains(host.zone())) conflicts++;
+            zones.add(host.zone());
+        }
+        return conflicts;
     }
 
     Placement with(String node, Host host) {
