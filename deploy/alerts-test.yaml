@@ -404,3 +404,29 @@ tests:
         expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceTimersLate", alertstate="firing"})
         exp_samples:
           - {labels: '{group="g", severity="ticket"}', value: 1}
+
+  - name: partitions lack a replica
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_partitions_degraded{group="g", replica="r1"}', values: 0 2x130}
+      - {series: 'ringfence_partitions_degraded{group="g", replica="r2"}', values: 0 1x130}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: RingfencePartitionsDegraded, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 12m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfencePartitionsDegraded", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g", severity="ticket"}', value: 1}
+
+  - name: moves do not end
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_partitions_moves{group="g", replica="r1"}', values: 0 2x130}
+      - {series: 'ringfence_partitions_moves{group="g", replica="r2"}', values: 0 1x130}
+    alert_rule_test:
+      - {eval_time: 110m, alertname: RingfenceMovesStuck, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 125m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceMovesStuck", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g", severity="ticket"}', value: 1}

@@ -237,3 +237,24 @@ groups:
           summary: >-
             Timers of {{ $labels.group }} fail or fire late. Read the cause in the leader's log file.
           manual: docs/use/timers.md#guarantee
+
+      # The rules above cover each partition as a group, and its messages as the outboxes "to.*" and "messages.parked".
+      - alert: RingfencePartitionsDegraded
+        expr: min by (cluster, namespace, job, group) (ringfence_partitions_degraded) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Partitions of {{ $labels.group }} lack a replica. Start the node that ./ringfence partitions shows as down,
+            or drain it.
+          manual: docs/use/partitions.md#add-and-remove-nodes
+
+      - alert: RingfenceMovesStuck
+        expr: min by (cluster, namespace, job, group) (ringfence_partitions_moves) > 0
+        for: 2h
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Replicas of {{ $labels.group }} have been moving for two hours. Check with ./ringfence partitions that the
+            moves advance.
+          manual: docs/use/partitions.md#add-and-remove-nodes

@@ -10,7 +10,8 @@ import org.pcollections.PMap;
  * Bank accounts, split by their names. A transfer debits one account, and sends a credit to the
  * other. A credit for an account that does not exist goes back.
  */
-public final class Accounts implements Partitioned<Accounts.Book, Accounts.Command, Accounts.Event, Accounts.Sum> {
+public final class Accounts
+        implements Partitioned<Accounts.Book, Accounts.Command, Accounts.Event, Accounts.Sum> {
     /** Each account starts with this balance. */
     public static final long GIFT_CENTS = 100_000;
 
@@ -48,14 +49,20 @@ public final class Accounts implements Partitioned<Accounts.Book, Accounts.Comma
         public static final Sum ZERO = new Sum(0, 0, 0, 0);
 
         public Sum plus(Sum other) {
-            return new Sum(accounts + other.accounts, cents + other.cents, sent + other.sent, received + other.received);
+            return new Sum(
+                    accounts + other.accounts,
+                    cents + other.cents,
+                    sent + other.sent,
+                    received + other.received);
         }
     }
 
     /** The accounts of one partition. */
     public record Book(PMap<String, Sum> accounts, Sum total) {
         Book plus(String account, Sum change) {
-            return new Book(accounts.plus(account, accounts.getOrDefault(account, Sum.ZERO).plus(change)), total.plus(change));
+            return new Book(
+                    accounts.plus(account, accounts.getOrDefault(account, Sum.ZERO).plus(change)),
+                    total.plus(change));
         }
 
         Sum of(String account) {
@@ -77,14 +84,17 @@ public final class Accounts implements Partitioned<Accounts.Book, Accounts.Comma
     @Override
     public Decision<Event, Sum> decide(Book book, Context context, Command command) {
         if (command instanceof Open c) {
-            require(c.account().matches("[\\p{L}\\p{N} .'-]{1,40}"), "a name is 1 to 40 letters or digits");
+            require(
+                    c.account().matches("[\\p{L}\\p{N} .'-]{1,40}"),
+                    "a name is 1 to 40 letters or digits");
             if (book.accounts().containsKey(c.account())) return Decision.reply(Sum.ZERO);
             return Decision.persist(new Opened(c.account()), Sum.ZERO);
         }
         if (command instanceof Transfer c) {
             require(c.cents() > 0, "the amount must be positive");
             require(book.of(c.account()).cents() >= c.cents(), "the balance is too low");
-            return send(new Credit(c.to(), c.account(), c.cents())).persist(new Debited(c.account(), c.cents()), Sum.ZERO);
+            return send(new Credit(c.to(), c.account(), c.cents()))
+                    .persist(new Debited(c.account(), c.cents()), Sum.ZERO);
         }
         if (command instanceof Credit c) {
             return book.accounts().containsKey(c.account())

@@ -18,12 +18,17 @@ public final class Main {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Config settings = ConfigFactory.load().getConfig("bank");
 
-        var accounts = Group.of("accounts", new Accounts()).withPartitions(8).withVoters("r1", "r2", "r3", "r4");
-        var host = ReplicaSetup.of(accounts, Path.of(settings.getString("directory")))
+        var accounts =
+                Group.of("accounts", new Accounts())
+                        .withPartitions(8)
+                        .withVoters("r1", "r2", "r3", "r4");
+        var host =
+                ReplicaSetup.of(accounts, Path.of(settings.getString("directory")))
                         .withMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
                         .start();
 
         var operators = OperatorHttp.start(host, "127.0.0.1", settings.getInt("operator-port"));
-        new Web(host.partitioned(accounts), URI.create(operators.urlAt("127.0.0.1"))).listen(settings.getInt("port"));
+        new Web(host.partitioned(accounts), URI.create(operators.urlAt("127.0.0.1")))
+                .listen(settings.getInt("port"));
     }
 }

@@ -41,12 +41,24 @@ record Web(PartitionedClient<Command, Sum> accounts, URI operators) {
             Map<String, String> form = form(exchange);
             String account = form.getOrDefault("account", "");
             switch (exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath()) {
-                case "GET /" -> send(exchange, "text/html", Web.class.getResourceAsStream("/index.html"));
-                case "GET /partitions" -> send(exchange, "application/json", operators.resolve("/v1/partitions").toURL().openStream());
+                case "GET /" ->
+                        send(exchange, "text/html", Web.class.getResourceAsStream("/index.html"));
+                case "GET /partitions" ->
+                        send(
+                                exchange,
+                                "application/json",
+                                operators.resolve("/v1/partitions").toURL().openStream());
                 case "GET /total" -> send(exchange, total());
-                case "POST /balance" -> send(exchange, done(accounts.query(new Accounts.Balance(account), WITHIN)));
+                case "POST /balance" ->
+                        send(exchange, done(accounts.query(new Accounts.Balance(account), WITHIN)));
                 case "POST /open" -> submit(exchange, new Accounts.Open(account));
-                case "POST /transfer" -> submit(exchange, new Accounts.Transfer(account, form.getOrDefault("to", ""), Long.parseLong(form.getOrDefault("cents", ""))));
+                case "POST /transfer" ->
+                        submit(
+                                exchange,
+                                new Accounts.Transfer(
+                                        account,
+                                        form.getOrDefault("to", ""),
+                                        Long.parseLong(form.getOrDefault("cents", ""))));
                 default -> send(exchange, 404, "text/plain", "there is no such page");
             }
         } catch (NotDone e) {
@@ -58,7 +70,9 @@ record Web(PartitionedClient<Command, Sum> accounts, URI operators) {
 
     /** The partitions respond at different moments, so the sum is exact only at rest. */
     private Sum total() {
-        return accounts.queryAll(new Accounts.Total(), WITHIN).toCompletableFuture().join().stream().map(Outcome::orElseThrow).reduce(Sum.ZERO, Sum::plus);
+        return accounts.queryAll(new Accounts.Total(), WITHIN).toCompletableFuture().join().stream()
+                .map(Outcome::orElseThrow)
+                .reduce(Sum.ZERO, Sum::plus);
     }
 
     private void submit(HttpExchange exchange, Command command) throws IOException {
@@ -77,7 +91,8 @@ record Web(PartitionedClient<Command, Sum> accounts, URI operators) {
 
     private static Map<String, String> form(HttpExchange exchange) throws IOException {
         Map<String, String> form = new HashMap<>();
-        for (String field : new String(exchange.getRequestBody().readNBytes(4_096), UTF_8).split("&", -1)) {
+        for (String field :
+                new String(exchange.getRequestBody().readNBytes(4_096), UTF_8).split("&", -1)) {
             String[] parts = field.split("=", 2);
             if (parts.length == 2) form.put(parts[0], URLDecoder.decode(parts[1], UTF_8));
         }
@@ -86,16 +101,22 @@ record Web(PartitionedClient<Command, Sum> accounts, URI operators) {
 
     private static void send(HttpExchange exchange, Sum sum) throws IOException {
         String json = "{\"accounts\":%s,\"cents\":%s,\"sent\":%s,\"received\":%s}";
-        send(exchange, 200, "application/json", json.formatted(sum.accounts(), sum.cents(), sum.sent(), sum.received()));
+        send(
+                exchange,
+                200,
+                "application/json",
+                json.formatted(sum.accounts(), sum.cents(), sum.sent(), sum.received()));
     }
 
-    private static void send(HttpExchange exchange, String type, InputStream body) throws IOException {
+    private static void send(HttpExchange exchange, String type, InputStream body)
+            throws IOException {
         try (body) {
             send(exchange, 200, type, new String(body.readAllBytes(), UTF_8));
         }
     }
 
-    private static void send(HttpExchange exchange, int status, String type, String text) throws IOException {
+    private static void send(HttpExchange exchange, int status, String type, String text)
+            throws IOException {
         try (exchange) {
             byte[] body = text.getBytes(UTF_8);
             exchange.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");

@@ -17,7 +17,8 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 class AccountsTest {
-    private final PartitionedRun<Book, Command, Accounts.Event, Sum> bank = MachineRun.partitioned(new Accounts(), 8);
+    private final PartitionedRun<Book, Command, Accounts.Event, Sum> bank =
+            MachineRun.partitioned(new Accounts(), 8);
 
     @Test
     void aTransferArrivesAfterItsDebit() {
@@ -43,7 +44,11 @@ class AccountsTest {
 
     @Test
     void noOrderOfMessagesChangesTheTotal() {
-        MachineCheck.of(Accounts::new).commands(AccountsTest::any).invariant(AccountsTest::isExact).seeds(2).run();
+        MachineCheck.of(Accounts::new)
+                .commands(AccountsTest::any)
+                .invariant(AccountsTest::isExact)
+                .seeds(2)
+                .run();
     }
 
     private static boolean isExact(List<Book> books) {

@@ -1,24 +1,25 @@
 package io.ringfence;
 
-import java.util.stream.IntStream;
-import io.ringfence.api.internal.Partition;
-import java.util.stream.Stream;
-
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.protocol.Roster;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The description of a group: its name, its state machine, its voters. Immutable; every node must
  * be given an equal one.
  *
  * @param name 1 to 64 of the characters {@code a-z A-Z 0-9 _ -}
- * @param voters the replica ids that vote; an odd number is best. With partitions, the initial nodes
+ * @param voters the replica ids that vote; an odd number is best. With partitions, the initial
+ *     nodes
  * @param partitions 0 for a group without partitions
  */
-public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<String> voters, int partitions) {
+public record Group<S, C, R>(
+        String name, StateMachine<S, C, R> machine, List<String> voters, int partitions) {
     /** The name of a partition adds a dash and two digits. */
     private static final int PARTITIONED_NAME_MAX = 61;
 
@@ -40,13 +41,23 @@ public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<St
 
     private static void checkPartitions(String name, StateMachine<?, ?, ?> machine, int count) {
         if (count < 1 || count > Partition.COUNT_MAX) {
-            throw new IllegalArgumentException("the number of partitions must be from 1 to " + Partition.COUNT_MAX + ", but is " + count);
+            throw new IllegalArgumentException(
+                    "the number of partitions must be from 1 to "
+                            + Partition.COUNT_MAX
+                            + ", but is "
+                            + count);
         }
         if (name.length() > PARTITIONED_NAME_MAX) {
-            throw new IllegalArgumentException("the name of a group with partitions may have " + PARTITIONED_NAME_MAX + " characters");
+            throw new IllegalArgumentException(
+                    "the name of a group with partitions may have "
+                            + PARTITIONED_NAME_MAX
+                            + " characters");
         }
         if (!EventSourcedMachine.isPartitioned(machine)) {
-            throw new IllegalArgumentException("the group " + name + " has partitions, so its state machine must implement Partitioned");
+            throw new IllegalArgumentException(
+                    "the group "
+                            + name
+                            + " has partitions, so its state machine must implement Partitioned");
         }
     }
 
@@ -71,9 +82,9 @@ public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<St
     }
 
     /**
-     * Splits the state of a {@link io.ringfence.api.Partitioned} state machine by key. Each partition has three
-     * replicas, or one on each initial node if there are fewer. The number can never change: take
-     * about twice the most nodes that you expect.
+     * Splits the state of a {@link io.ringfence.api.Partitioned} state machine by key. Each
+     * partition has three replicas, or one on each initial node if there are fewer. The number can
+     * never change: take about twice the most nodes that you expect.
      *
      * @param count from 1 to 64
      */
@@ -84,7 +95,10 @@ public record Group<S, C, R>(String name, StateMachine<S, C, R> machine, List<St
 
     /** The names of this group and of its partitions. */
     List<String> names() {
-        return Stream.concat(Stream.of(name), IntStream.range(0, partitions).mapToObj(p -> Partition.name(name, p))).toList();
+        return Stream.concat(
+                        Stream.of(name),
+                        IntStream.range(0, partitions).mapToObj(p -> Partition.name(name, p)))
+                .toList();
     }
 
     /**

@@ -78,7 +78,11 @@ public final class HostedGroup<C, R> {
     }
 
     /** {@code partitions} is present if this group is their placement table. */
-    HostedGroup(Group<?, C, R> group, BooleanSupplier isClosing, ObservationRegistry observations, Optional<HostedPartitions<?, ?>> partitions) {
+    HostedGroup(
+            Group<?, C, R> group,
+            BooleanSupplier isClosing,
+            ObservationRegistry observations,
+            Optional<HostedPartitions<?, ?>> partitions) {
         this.partitions = partitions;
         this.traces = new Traces(observations, group.name());
         this.group = group;
@@ -222,7 +226,8 @@ public final class HostedGroup<C, R> {
     }
 
     /** Registers the handler of that outbox with the handle of each actor system. */
-    Registration addHandler(Outbox<?, ?> outbox, Function<GroupHandle<C, R>, Registration> registering) {
+    Registration addHandler(
+            Outbox<?, ?> outbox, Function<GroupHandle<C, R>, Registration> registering) {
         if (!outboxes.add(outbox.name())) {
             throw new IllegalArgumentException(
                     "the outbox " + outbox.name() + " already has a handler");
@@ -271,8 +276,13 @@ public final class HostedGroup<C, R> {
     private Readiness readiness(ServingState serving, ReplicaStatus status) {
         Readiness own = Readiness.of(serving, status);
         // Nodes that were added later are learners of the placement table.
-        boolean learns = serving instanceof ServingState.Serving && status.replicaRole() == ReplicaRole.LEARNER;
-        return partitions.filter(all -> own.ready() || learns).map(HostedPartitions::readiness).orElse(own);
+        boolean learns =
+                serving instanceof ServingState.Serving
+                        && status.replicaRole() == ReplicaRole.LEARNER;
+        return partitions
+                .filter(all -> own.ready() || learns)
+                .map(HostedPartitions::readiness)
+                .orElse(own);
     }
 
     private <T> CompletionStage<T> inTime(

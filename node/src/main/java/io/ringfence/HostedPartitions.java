@@ -2,31 +2,31 @@ package io.ringfence;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.Consistency;
-import io.ringfence.api.internal.client.Deadline;
-import java.time.Duration;
-import io.ringfence.protocol.EntryId;
 import io.ringfence.api.EventSourced;
-import io.ringfence.api.internal.EventSourcedMachine;
-import java.util.function.Function;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.GroupMessage;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.PartitionedClient;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.internal.NodeGroups;
+import io.ringfence.internal.metrics.Traces;
+import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.protocol.EntryId;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import io.ringfence.internal.NodeGroups;
-import io.ringfence.internal.partition.NodePartitions;
-import io.micrometer.observation.ObservationRegistry;
 import java.util.Optional;
-import io.ringfence.outbox.Outbox;
-import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.client.PartitionRouter;
-import io.ringfence.api.PartitionedClient;
-import java.nio.file.Path;
-import io.ringfence.api.internal.client.Requester;
-import io.ringfence.internal.metrics.Traces;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * The partitions of one group of a {@link ReplicaHost}. It stays valid when the host replaces its
@@ -44,11 +44,17 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     private volatile Optional<NodePartitions<C, R>> current = Optional.empty();
     private volatile String url = "";
 
-    HostedPartitions(Group<?, C, R> group, Path directory, BooleanSupplier isClosing, ObservationRegistry observations) {
+    HostedPartitions(
+            Group<?, C, R> group,
+            Path directory,
+            BooleanSupplier isClosing,
+            ObservationRegistry observations) {
         this.group = group;
         this.directory = directory;
         this.traces = new Traces(observations, group.name());
-        this.table = new HostedGroup<>(NodeGroups.tableOf(group), isClosing, observations, Optional.of(this));
+        this.table =
+                new HostedGroup<>(
+                        NodeGroups.tableOf(group), isClosing, observations, Optional.of(this));
     }
 
     Group<?, C, R> description() {
@@ -91,19 +97,28 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     }
 
     /** Waits while this node is not a cluster member. */
-    private <T> CompletionStage<Outcome<T>> request(Deadline deadline, Function<PartitionRouter<C, R>, CompletionStage<Outcome<T>>> send) {
+    private <T> CompletionStage<Outcome<T>> request(
+            Deadline deadline, Function<PartitionRouter<C, R>, CompletionStage<Outcome<T>>> send) {
         return table.request(deadline, handle -> send.apply(current.orElseThrow().router()));
     }
 
     /** For what the router itself does not return as an outcome. */
     private CompletionStage<Outcome<PartitionRouter<C, R>>> router(Deadline deadline) {
-        return request(deadline, router -> CompletableFuture.completedFuture(new Outcome.Done<>(router, EntryId.ZERO)));
+        return request(
+                deadline,
+                router ->
+                        CompletableFuture.completedFuture(
+                                new Outcome.Done<>(router, EntryId.ZERO)));
     }
 
     @Override
-    public CompletionStage<Outcome<R>> submit(C command, Map<String, String> metadata, Duration within) {
+    public CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
         Deadline deadline = Deadline.after(within);
-        return traces.submit(command, metadata, all -> request(deadline, router -> router.submit(command, all, deadline)));
+        return traces.submit(
+                command,
+                metadata,
+                all -> request(deadline, router -> router.submit(command, all, deadline)));
     }
 
     @Override
@@ -115,39 +130,56 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     @Override
     public CompletionStage<List<Outcome<R>>> queryAll(C query, Duration within) {
         Deadline deadline = Deadline.after(within);
-        return router(deadline).thenCompose(router -> router.map(ready -> ready.queryAll(query, deadline.left()))
-                .orElseGet(failed -> CompletableFuture.completedFuture(List.of(Requester.notDone(failed)))));
+        return router(deadline)
+                .thenCompose(
+                        router ->
+                                router.map(ready -> ready.queryAll(query, deadline.left()))
+                                        .orElseGet(
+                                                failed ->
+                                                        CompletableFuture.completedFuture(
+                                                                List.of(
+                                                                        Requester.notDone(
+                                                                                failed)))));
     }
 
     @Override
     public CompletionStage<GroupClient<C, R>> forKey(String key, Duration within) {
         Deadline deadline = Deadline.after(within);
-        return router(deadline).thenCompose(router -> router.orElseThrow().forKey(key, deadline.left()));
+        return router(deadline)
+                .thenCompose(router -> router.orElseThrow().forKey(key, deadline.left()));
     }
 
     @Override
     public CompletionStage<List<GroupClient<C, R>>> partitions(Duration within) {
         Deadline deadline = Deadline.after(within);
-        return router(deadline).thenCompose(router -> router.orElseThrow().partitions(deadline.left()));
+        return router(deadline)
+                .thenCompose(router -> router.orElseThrow().partitions(deadline.left()));
     }
 
     /**
      * {@inheritDoc}
      *
-     * @throws IllegalStateException until {@link ReplicaSetup#start} has returned. Actors that start
-     *     earlier use {@link io.ringfence.api.RingfenceClient#partitioned}
+     * @throws IllegalStateException until {@link ReplicaSetup#start} has returned. Actors that
+     *     start earlier use {@link io.ringfence.api.RingfenceClient#partitioned}
      */
     @Override
     public ActorRef<GroupMessage<C, R>> ref() {
-        return current.orElseThrow(() -> new IllegalStateException("the node is starting")).router().ref();
+        return current.orElseThrow(() -> new IllegalStateException("the node is starting"))
+                .router()
+                .ref();
     }
 
     /**
      * Like {@link HostedGroup#deliver}, for every partition that this node leads. The handler is
-     * called on a thread for each partition. A command that it returns is decided by that partition.
+     * called on a thread for each partition. A command that it returns is decided by that
+     * partition.
      */
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
         EventSourcedMachine.require(group.name(), group.machine(), machine);
-        return table.addHandler(outbox, handle -> current.orElseThrow().onEachReplica(replica -> replica.deliver(machine, outbox)));
+        return table.addHandler(
+                outbox,
+                handle ->
+                        current.orElseThrow()
+                                .onEachReplica(replica -> replica.deliver(machine, outbox)));
     }
 }

@@ -1,8 +1,5 @@
 package io.ringfence;
 
-import io.ringfence.internal.partition.NodePartitions;
-import java.util.stream.Stream;
-
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.setup.ActorSystemSetup;
@@ -17,6 +14,7 @@ import io.ringfence.internal.config.ConfigLists;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.TypeProblems;
+import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.NodeDatabase;
 import io.ringfence.internal.runtime.NodePlace;
@@ -37,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +76,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     /** For a group with partitions, its placement table. */
     private final List<HostedGroup<?, ?>> all = new ArrayList<>();
+
     private final Optional<MeterRegistry> metrics;
     private final ObservationRegistry observations;
     private final Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems;
@@ -253,9 +253,16 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     }
 
     private static Config withPartitionRoles(Config config, ReplicaSetup<?, ?> setup) {
-        List<String> added = setup.all().stream().filter(group -> group.partitions() > 0).map(group -> NodePartitions.roleOf(group.name())).toList();
+        List<String> added =
+                setup.all().stream()
+                        .filter(group -> group.partitions() > 0)
+                        .map(group -> NodePartitions.roleOf(group.name()))
+                        .toList();
         if (added.isEmpty()) return config;
-        return ConfigLists.with(config, ROLES, Stream.concat(config.getStringList(ROLES).stream(), added.stream()).toList());
+        return ConfigLists.with(
+                config,
+                ROLES,
+                Stream.concat(config.getStringList(ROLES).stream(), added.stream()).toList());
     }
 
     private static Config loaded(ReplicaSetup<?, ?> setup) {
@@ -277,12 +284,16 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     /** Calls {@link HostedGroup#submit(Object, Map, Duration)} on the first group. */
     public CompletionStage<Outcome<R>> submit(
             C command, Map<String, String> metadata, Duration within) {
-        return first.partitions() > 0 ? partitioned(first).submit(command, metadata, within) : main().submit(command, metadata, within);
+        return first.partitions() > 0
+                ? partitioned(first).submit(command, metadata, within)
+                : main().submit(command, metadata, within);
     }
 
     /** Calls {@link HostedGroup#query} on the first group. */
     public CompletionStage<Outcome<R>> query(C query, Duration within) {
-        return first.partitions() > 0 ? partitioned(first).query(query, within) : main().query(query, within);
+        return first.partitions() > 0
+                ? partitioned(first).query(query, within)
+                : main().query(query, within);
     }
 
     /** Calls {@link HostedGroup#whileLeading} on the first group, or on its placement table. */
@@ -319,9 +330,13 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     public <D, S> HostedPartitions<D, S> partitioned(Group<?, D, S> group) {
         for (HostedGroup<?, ?> each : all) {
             HostedPartitions<?, ?> partitions = each.partitions().orElse(null);
-            if (partitions != null && partitions.description().equals(group)) return (HostedPartitions<D, S>) partitions;
+            if (partitions != null && partitions.description().equals(group))
+                return (HostedPartitions<D, S>) partitions;
         }
-        throw new IllegalArgumentException("this host was not started with partitions of " + group.name() + ": pass the same Group as to its setup");
+        throw new IllegalArgumentException(
+                "this host was not started with partitions of "
+                        + group.name()
+                        + ": pass the same Group as to its setup");
     }
 
     /**
@@ -333,7 +348,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     @SuppressWarnings("unchecked") // the machine is the same, and with it the types
     public <D, S> HostedGroup<D, S> group(Group<?, D, S> group) {
         if (group.partitions() > 0) {
-            throw new IllegalArgumentException("the group " + group.name() + " has partitions: use ReplicaHost.partitioned");
+            throw new IllegalArgumentException(
+                    "the group " + group.name() + " has partitions: use ReplicaHost.partitioned");
         }
         for (HostedGroup<?, ?> each : all) {
             if (each.description().equals(group)) return (HostedGroup<D, S>) each;

@@ -50,7 +50,9 @@ public record ReplicaSetup<C, R>(
         @SuppressWarnings("unchecked") // the machine is the same, and with it the types
         void addTo(HostedGroup<?, ?> group) {
             if (isFor(group.description())) ((HostedGroup<D, A>) group).deliver(machine, outbox);
-            group.partitions().filter(all -> isFor(all.description())).ifPresent(all -> ((HostedPartitions<D, A>) all).deliver(machine, outbox));
+            group.partitions()
+                    .filter(all -> isFor(all.description()))
+                    .ifPresent(all -> ((HostedPartitions<D, A>) all).deliver(machine, outbox));
         }
     }
 

@@ -1,9 +1,5 @@
 package io.ringfence;
 
-import io.ringfence.internal.partition.NodePartitions;
-import java.nio.file.Path;
-import java.util.function.Supplier;
-
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
@@ -12,7 +8,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.internal.NodeGroups;
+import io.ringfence.internal.partition.NodePartitions;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The Akka extension that runs the replicas of an actor system. Most applications use {@link
@@ -65,16 +64,17 @@ public final class Ringfence implements Extension {
      * any thread; may block for a moment. Called again for a name, it gives the same handle.
      *
      * @throws IllegalArgumentException with a one-line reason, when the replica on this node is not
-     *     a voter of the group, or has no journal for it; the group has no voters, or no codec; it has partitions, which need a {@link ReplicaHost}; the
-     *     name is taken by another description; or a new group of one replica has types whose
-     *     values cannot be stored. A new group of several replicas fails with that cause once all
-     *     of them run
+     *     a voter of the group, or has no journal for it; the group has no voters, or no codec; it
+     *     has partitions, which need a {@link ReplicaHost}; the name is taken by another
+     *     description; or a new group of one replica has types whose values cannot be stored. A new
+     *     group of several replicas fails with that cause once all of them run
      */
     public <S, C, R> GroupHandle<C, R> init(Group<S, C, R> group) {
         return nodeGroups.init(group);
     }
 
-    <C, R> NodePartitions<C, R> partitions(Group<?, C, R> group, Path directory, Supplier<String> url) {
+    <C, R> NodePartitions<C, R> partitions(
+            Group<?, C, R> group, Path directory, Supplier<String> url) {
         return nodeGroups.partitions(group, directory, url);
     }
 

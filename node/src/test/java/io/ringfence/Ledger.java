@@ -10,7 +10,8 @@ import org.pcollections.PMap;
  * A partitioned state machine that numbers the transfers between each two accounts, so that the
  * receiver notices one that is lost, repeated or out of order. Accounts may be overdrawn.
  */
-public class Ledger implements Partitioned<Ledger.Book, Ledger.Command, Ledger.Event, Ledger.Totals> {
+public class Ledger
+        implements Partitioned<Ledger.Book, Ledger.Command, Ledger.Event, Ledger.Totals> {
     /** The outbox to which each credit is published. */
     public static final String CREDITS = "credits";
 
@@ -40,7 +41,11 @@ public class Ledger implements Partitioned<Ledger.Book, Ledger.Command, Ledger.E
         public static final Totals NONE = new Totals(0, 0, 0, 0);
 
         public Totals plus(Totals other) {
-            return new Totals(cents + other.cents, sent + other.sent, received + other.received, disordered + other.disordered);
+            return new Totals(
+                    cents + other.cents,
+                    sent + other.sent,
+                    received + other.received,
+                    disordered + other.disordered);
         }
 
         /** The totals of all partitions, once that many transfers have arrived. */
@@ -49,7 +54,11 @@ public class Ledger implements Partitioned<Ledger.Book, Ledger.Command, Ledger.E
         }
     }
 
-    public record Book(Totals totals, PMap<String, Long> sent, PMap<String, Long> received, PMap<String, String> notes) {}
+    public record Book(
+            Totals totals,
+            PMap<String, Long> sent,
+            PMap<String, Long> received,
+            PMap<String, String> notes) {}
 
     /** While it is set, a credit to an account that starts with "x" throws. */
     volatile boolean broken;
@@ -64,7 +73,8 @@ public class Ledger implements Partitioned<Ledger.Book, Ledger.Command, Ledger.E
 
     @Override
     public Book empty() {
-        return new Book(Totals.NONE, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
+        return new Book(
+                Totals.NONE, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
     }
 
     @Override
@@ -72,29 +82,44 @@ public class Ledger implements Partitioned<Ledger.Book, Ledger.Command, Ledger.E
         if (command instanceof Transfer c) {
             String pair = c.account() + ">" + c.to();
             long number = book.sent().getOrDefault(pair, 0L) + 1;
-            return send(new Credit(c.to(), c.account(), number, c.cents())).persist(new Debited(pair, c.cents()), Totals.NONE);
+            return send(new Credit(c.to(), c.account(), number, c.cents()))
+                    .persist(new Debited(pair, c.cents()), Totals.NONE);
         }
         if (command instanceof Credit c) {
-            if (broken && c.account().startsWith("x")) throw new IllegalStateException("broken for " + c.account());
+            if (broken && c.account().startsWith("x"))
+                throw new IllegalStateException("broken for " + c.account());
             Event event = new Credited(c.from() + ">" + c.account(), c.number(), c.cents());
-            return publishes ? Decision.publish(CREDITS).persist(event, Totals.NONE) : Decision.persist(event, Totals.NONE);
+            return publishes
+                    ? Decision.publish(CREDITS).persist(event, Totals.NONE)
+                    : Decision.persist(event, Totals.NONE);
         }
-        if (command instanceof Note c) return Decision.persist(new Noted(c.account(), c.text()), Totals.NONE);
+        if (command instanceof Note c)
+            return Decision.persist(new Noted(c.account(), c.text()), Totals.NONE);
         return Decision.reply(book.totals());
     }
 
     @Override
     public Book apply(Book book, Event event) {
         if (event instanceof Debited e) {
-            PMap<String, Long> sent = book.sent().plus(e.pair(), book.sent().getOrDefault(e.pair(), 0L) + 1);
-            return new Book(book.totals().plus(new Totals(-e.cents(), 1, 0, 0)), sent, book.received(), book.notes());
+            PMap<String, Long> sent =
+                    book.sent().plus(e.pair(), book.sent().getOrDefault(e.pair(), 0L) + 1);
+            return new Book(
+                    book.totals().plus(new Totals(-e.cents(), 1, 0, 0)),
+                    sent,
+                    book.received(),
+                    book.notes());
         }
         if (event instanceof Credited e) {
             boolean next = e.number() == book.received().getOrDefault(e.pair(), 0L) + 1;
             Totals totals = book.totals().plus(new Totals(e.cents(), 0, 1, next ? 0 : 1));
-            return new Book(totals, book.sent(), book.received().plus(e.pair(), e.number()), book.notes());
+            return new Book(
+                    totals, book.sent(), book.received().plus(e.pair(), e.number()), book.notes());
         }
         Noted e = (Noted) event;
-        return new Book(book.totals(), book.sent(), book.received(), book.notes().plus(e.account(), e.text()));
+        return new Book(
+                book.totals(),
+                book.sent(),
+                book.received(),
+                book.notes().plus(e.account(), e.text()));
     }
 }

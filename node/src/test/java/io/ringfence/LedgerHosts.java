@@ -1,7 +1,6 @@
 package io.ringfence;
 
 import static io.ringfence.TestMember.TIMEOUT;
-import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -27,6 +26,7 @@ public final class LedgerHosts implements AutoCloseable {
     private final Path root;
     private final Map<String, Integer> ports = new TreeMap<>();
     private final Map<String, ReplicaHost<Command, Totals>> hosts = new TreeMap<>();
+    private final Map<String, Group<?, Command, Totals>> groups = new TreeMap<>();
     private final TestMember waiting = new TestMember(ConfigFactory.load());
 
     public LedgerHosts(Path root, int partitions, String... voters) {
@@ -35,23 +35,36 @@ public final class LedgerHosts implements AutoCloseable {
         for (String voter : voters) ports.put(voter, TestPorts.free());
     }
 
-    public ReplicaHost<Command, Totals> start(String node, String settings) throws InterruptedException {
+    public ReplicaHost<Command, Totals> start(String node, String settings)
+            throws InterruptedException {
         return start(node, group, settings, setup -> setup);
     }
 
-    public ReplicaHost<Command, Totals> start(String node, Group<?, Command, Totals> own, String settings, UnaryOperator<ReplicaSetup<Command, Totals>> more)
+    public ReplicaHost<Command, Totals> start(
+            String node,
+            Group<?, Command, Totals> own,
+            String settings,
+            UnaryOperator<ReplicaSetup<Command, Totals>> more)
             throws InterruptedException {
         int port = ports.computeIfAbsent(node, any -> TestPorts.free());
-        Config over = ConfigFactory.parseString(settings).withFallback(TestSettings.QUICK_CLUSTER).withFallback(TestSettings.REPLICA);
-        ReplicaSetup<Command, Totals> setup = ReplicaSetup.of(own, root.resolve(node)).withOverrides(over)
-                .withNode(node, "127.0.0.1:" + port)
-                .withSeeds(seeds().toArray(String[]::new));
+        Config over =
+                ConfigFactory.parseString(settings)
+                        .withFallback(TestSettings.QUICK_CLUSTER)
+                        .withFallback(TestSettings.REPLICA);
+        ReplicaSetup<Command, Totals> setup =
+                ReplicaSetup.of(own, root.resolve(node))
+                        .withOverrides(over)
+                        .withNode(node, "127.0.0.1:" + port)
+                        .withSeeds(seeds().toArray(String[]::new));
+        groups.put(node, own);
         hosts.put(node, more.apply(setup).start());
         return hosts.get(node);
     }
 
     List<String> seeds() {
-        return group.voters().stream().map(voter -> "akka://ringfence@127.0.0.1:" + ports.get(voter)).toList();
+        return group.voters().stream()
+                .map(voter -> "akka://ringfence@127.0.0.1:" + ports.get(voter))
+                .toList();
     }
 
     public void stop(String node) {
@@ -63,7 +76,7 @@ public final class LedgerHosts implements AutoCloseable {
     }
 
     public HostedPartitions<Command, Totals> client(String node) {
-        return host(node).partitioned(group);
+        return host(node).partitioned(groups.get(node));
     }
 
     NodePartitions<Command, Totals> partitions(String node) {
@@ -76,19 +89,28 @@ public final class LedgerHosts implements AutoCloseable {
 
     /** An account in that partition. */
     public String account(String prefix, int partition) {
-        return IntStream.range(0, 1_000).mapToObj(n -> prefix + n).filter(key -> Partition.of(key, group.partitions()) == partition).findFirst().orElseThrow();
+        return IntStream.range(0, 1_000)
+                .mapToObj(n -> prefix + n)
+                .filter(key -> Partition.of(key, group.partitions()) == partition)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Sends that many transfers among eight accounts, all at once. */
     public static void transfer(PartitionedClient<Command, Totals> client, int count) {
         IntStream.range(0, count)
-                .mapToObj(n -> client.submit(new Ledger.Transfer("a" + n % 8, "a" + n / 8 % 8, n), TIMEOUT))
+                .mapToObj(
+                        n ->
+                                client.submit(
+                                        new Ledger.Transfer("a" + n % 8, "a" + n / 8 % 8, n),
+                                        TIMEOUT))
                 .toList()
                 .forEach(TestMember::done);
     }
 
     public static Totals totals(PartitionedClient<Command, Totals> client) {
-        List<Outcome<Totals>> all = client.queryAll(new Ledger.Read(""), TIMEOUT).toCompletableFuture().join();
+        List<Outcome<Totals>> all =
+                client.queryAll(new Ledger.Read(""), TIMEOUT).toCompletableFuture().join();
         return all.stream().map(Outcome::orElseThrow).reduce(Totals.NONE, Totals::plus);
     }
 

@@ -1,7 +1,5 @@
 package io.ringfence.api;
 
-import org.pcollections.TreePVector;
-import org.pcollections.PVector;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -9,12 +7,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.regex.Pattern;
+import org.pcollections.PVector;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
+import org.pcollections.TreePVector;
 
 /**
- * The timers, the outboxes and the messages of a {@link Decision}. They take effect in the same entry as its
- * events, or not at all. Immutable.
+ * The timers, the outboxes and the messages of a {@link Decision}. They take effect in the same
+ * entry as its events, or not at all. Immutable.
  *
  * <pre>{@code
  * return Decision.schedule(seat, until).persist(new Held(seat, customer, until), OK);
@@ -24,7 +24,8 @@ import org.pcollections.TreePSet;
  * <p>The chain ends with the events, because Java infers the types only of its last call.
  */
 public final class Effects {
-    public static final Effects NONE = new Effects(TreePMap.empty(), TreePSet.empty(), TreePVector.empty());
+    public static final Effects NONE =
+            new Effects(TreePMap.empty(), TreePSet.empty(), TreePVector.empty());
 
     /** The maximum length of a timer's key, in characters. */
     public static final int KEY_LENGTH_MAX = 1_024;
@@ -35,7 +36,10 @@ public final class Effects {
     private final TreePSet<String> outboxes;
     private final PVector<Object> messages;
 
-    private Effects(TreePMap<String, Optional<Instant>> timers, TreePSet<String> outboxes, PVector<Object> messages) {
+    private Effects(
+            TreePMap<String, Optional<Instant>> timers,
+            TreePSet<String> outboxes,
+            PVector<Object> messages) {
         this.messages = messages;
         this.timers = timers;
         this.outboxes = outboxes;
@@ -71,7 +75,8 @@ public final class Effects {
      * @param command of the state machine's command type; any other value rejects the decision
      */
     public Effects send(Object command) {
-        return new Effects(timers, outboxes, messages.plus(Objects.requireNonNull(command, "command")));
+        return new Effects(
+                timers, outboxes, messages.plus(Objects.requireNonNull(command, "command")));
     }
 
     /** The decision with these effects and one event. */
@@ -136,7 +141,8 @@ public final class Effects {
     public boolean equals(Object other) {
         return other instanceof Effects that
                 && timers.equals(that.timers)
-                && outboxes.equals(that.outboxes) && messages.equals(that.messages);
+                && outboxes.equals(that.outboxes)
+                && messages.equals(that.messages);
     }
 
     @Override

@@ -30,8 +30,8 @@ public interface Partitioned<S, C, E, R> extends EventSourced<S, C, E, R> {
     /**
      * Starts a decision that sends a command to the partition of its key. The command is stored in
      * the entry of the decision, and is decided exactly once, after all commands that this
-     * partition has sent to that partition before. Its reply is dropped. If its decision throws,
-     * it becomes a dead letter, and later commands pass it.
+     * partition has sent to that partition before. Its reply is dropped. If its decision throws, it
+     * becomes a dead letter, and later commands pass it.
      */
     default Effects send(C command) {
         return Effects.NONE.send(command);

@@ -1,10 +1,10 @@
 package io.ringfence.api;
 
 import akka.actor.typed.ActorRef;
-import java.util.concurrent.CompletionStage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A client of a {@link Partitioned} state machine, which sends each request to the partition of its

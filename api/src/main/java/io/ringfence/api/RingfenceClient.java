@@ -1,32 +1,15 @@
 package io.ringfence.api;
 
-import java.util.function.Function;
-import io.ringfence.api.internal.client.PartitionRouter;
-import io.ringfence.api.internal.client.ServiceClient;
-
-import akka.NotUsed;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
 import akka.actor.typed.Extension;
-import akka.actor.typed.Props;
-import akka.stream.javadsl.Source;
 import com.typesafe.config.Config;
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.LibraryDefaults;
-import io.ringfence.api.internal.client.ClientActor;
-import io.ringfence.api.internal.client.GroupBehavior;
-import io.ringfence.api.internal.client.Requester;
-import io.ringfence.api.internal.client.ServingWatcher;
-import io.ringfence.api.internal.client.SessionRequester;
-import io.ringfence.api.internal.client.WaitingBytes;
-import io.ringfence.api.internal.client.Watches;
-import io.ringfence.protocol.Index;
-import io.ringfence.protocol.ServingState;
-import java.time.Duration;
+import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.api.internal.client.ServiceClient;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Gives a service in the cluster access to the groups, whether or not the service hosts replicas.
@@ -53,7 +36,8 @@ public final class RingfenceClient implements Extension {
     private final int commandBytesMax;
 
     private final Map<String, Map<Codec<?, ?>, GroupClient<?, ?>>> clients = new HashMap<>();
-    private final Map<String, Map<Codec<?, ?>, PartitionedClient<?, ?>>> partitioned = new HashMap<>();
+    private final Map<String, Map<Codec<?, ?>, PartitionedClient<?, ?>>> partitioned =
+            new HashMap<>();
 
     private RingfenceClient(ActorSystem<?> system) {
         this.system = system;
@@ -88,7 +72,8 @@ public final class RingfenceClient implements Extension {
         if (client != null) return (GroupClient<C, R>) client;
         requireRoom(name, known);
         String suffix = known.isEmpty() ? "" : "." + known.size();
-        GroupClient<C, R> started = ServiceClient.start(system, name, suffix, codec, commandBytesMax);
+        GroupClient<C, R> started =
+                ServiceClient.start(system, name, suffix, codec, commandBytesMax);
         known.put(codec, started);
         return started;
     }
@@ -102,8 +87,10 @@ public final class RingfenceClient implements Extension {
      * @throws IllegalArgumentException if the name was already requested with too many other codecs
      */
     @SuppressWarnings("unchecked") // the codec is the same, and with it the types
-    public synchronized <C, R> PartitionedClient<C, R> partitioned(String name, Codec<C, R> codec, Function<? super C, String> key) {
-        Map<Codec<?, ?>, PartitionedClient<?, ?>> known = partitioned.computeIfAbsent(name, n -> new HashMap<>());
+    public synchronized <C, R> PartitionedClient<C, R> partitioned(
+            String name, Codec<C, R> codec, Function<? super C, String> key) {
+        Map<Codec<?, ?>, PartitionedClient<?, ?>> known =
+                partitioned.computeIfAbsent(name, n -> new HashMap<>());
         if (!known.containsKey(codec)) {
             requireRoom(name, known);
             known.put(codec, new PartitionRouter<>(system, name, codec, key, commandBytesMax));
@@ -114,6 +101,10 @@ public final class RingfenceClient implements Extension {
     private static void requireRoom(String name, Map<Codec<?, ?>, ?> known) {
         if (known.size() < CODECS_MAX) return;
         throw new IllegalArgumentException(
-                "the group " + name + " was asked for with " + CODECS_MAX + " other codecs: reuse one codec instance");
+                "the group "
+                        + name
+                        + " was asked for with "
+                        + CODECS_MAX
+                        + " other codecs: reuse one codec instance");
     }
 }

@@ -251,13 +251,21 @@ public final class StoppedNode implements AutoCloseable {
         GroupReplica partition = new GroupReplica(saved.group(), id.replica());
         requireRows(database, partition, false);
         Config own = Journal.configure(config, database, partition.group(), partition.replica());
-        try (StoppedReplica replica = StoppedReplica.open(own, partition.group(), partition.replica())) {
+        try (StoppedReplica replica =
+                StoppedReplica.open(own, partition.group(), partition.replica())) {
             replica.state();
             write(partition, own, replica, saved, in, bytes -> {});
         }
     }
 
-    private void write(GroupReplica target, Config settings, StoppedReplica replica, BackupHeader saved, DataInputStream in, LongConsumer progress) throws IOException {
+    private void write(
+            GroupReplica target,
+            Config settings,
+            StoppedReplica replica,
+            BackupHeader saved,
+            DataInputStream in,
+            LongConsumer progress)
+            throws IOException {
         Snapshot initial = GroupRecovery.asFirstEntry(saved.snapshot(), System.currentTimeMillis());
         BackupHeader header = new BackupHeader(saved.group(), saved.founding(), initial);
         Ownership ownership = hold.lock().<Ownership>map(l -> l).orElse(Ownership.BY_DIRECTORY);

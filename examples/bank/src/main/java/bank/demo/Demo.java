@@ -49,10 +49,14 @@ public final class Demo {
         for (int n = 1; n <= NODES; n++) nodes.add(start(n));
         for (int n = 1; n <= NODES; n++) {
             awaitDone(HttpRequest.newBuilder(url(100 + n, "/health/ready")));
-            System.out.printf("r%d: bank %s, status %s, process %d%n", n, url(n, "/"), url(100 + n, "/"), nodes.get(n - 1).pid());
+            System.out.printf(
+                    "r%d: bank %s, status %s, process %d%n",
+                    n, url(n, "/"), url(100 + n, "/"), nodes.get(n - 1).pid());
         }
         for (int a = 1; a <= ACCOUNTS; a++) {
-            awaitDone(HttpRequest.newBuilder(url(1, "/open")).POST(HttpRequest.BodyPublishers.ofString("account=a" + a)));
+            awaitDone(
+                    HttpRequest.newBuilder(url(1, "/open"))
+                            .POST(HttpRequest.BodyPublishers.ofString("account=a" + a)));
         }
         System.out.println("Ready. Ctrl-C stops everything.");
         while (true) {
@@ -78,7 +82,9 @@ public final class Demo {
     }
 
     private Process start(int n) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-Xmx512m",
                                 "-XX:TieredStopAtLevel=1",
@@ -88,9 +94,19 @@ public final class Demo {
                                 "-Dbank.directory=" + data.resolve("r" + n),
                                 "-Dbank.port=" + (BASE + n),
                                 "-Dbank.operator-port=" + (BASE + 100 + n)));
-        IntStream.range(0, NODES).forEach(i -> command.add("-Dakka.cluster.seed-nodes." + i + "=akka://ringfence@127.0.0.1:" + (BASE + 201 + i)));
+        IntStream.range(0, NODES)
+                .forEach(
+                        i ->
+                                command.add(
+                                        "-Dakka.cluster.seed-nodes."
+                                                + i
+                                                + "=akka://ringfence@127.0.0.1:"
+                                                + (BASE + 201 + i)));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "bank.Main"));
-        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log(n).toFile())).start();
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(n).toFile()))
+                .start();
     }
 
     private Path log(int n) {

@@ -1,16 +1,13 @@
 package io.ringfence.http;
 
-import java.util.function.Function;
-import io.ringfence.http.internal.routes.PartitionRoutes;
-import io.ringfence.http.internal.routes.PartitionSite;
-import io.ringfence.http.internal.status.StatusRoutes;
-
-import io.ringfence.api.internal.Partition;
 import com.typesafe.config.Config;
 import io.ringfence.HostedGroup;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.routes.GroupRoutes;
+import io.ringfence.http.internal.routes.PartitionRoutes;
+import io.ringfence.http.internal.routes.PartitionSite;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.BrowserGuard;
 import io.ringfence.http.internal.server.ConnectionSettings;
@@ -26,6 +23,7 @@ import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.server.Site;
 import io.ringfence.http.internal.server.TlsEngines;
 import io.ringfence.http.internal.status.NodeReadinessRoutes;
+import io.ringfence.http.internal.status.StatusRoutes;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
@@ -50,6 +48,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -155,14 +154,26 @@ public final class HttpServer implements AutoCloseable {
             operated.add(each);
             Routes routes = new Routes(group.name());
             boolean partitioned = group.partitions().isPresent();
-            GroupRoutes.addOperators(settings, each, new StatusRoutes(each, names, partitioned), metrics, routes);
-            group.partitions().ifPresent(hosted -> {
-                new PartitionRoutes(settings, group.name(), hosted).addTo(routes);
-                Function<OperatedGroup<?, ?>, Routes> assembling = partition -> GroupRoutes.forOperators(settings, group.name(), partition, names, metrics);
-                for (int p = 0; p < hosted.count(); p++) {
-                    all.put(Partition.name(group.name(), p), new PartitionSite(group.name(), hosted, p, assembling));
-                }
-            });
+            GroupRoutes.addOperators(
+                    settings, each, new StatusRoutes(each, names, partitioned), metrics, routes);
+            group.partitions()
+                    .ifPresent(
+                            hosted -> {
+                                new PartitionRoutes(settings, group.name(), hosted).addTo(routes);
+                                Function<OperatedGroup<?, ?>, Routes> assembling =
+                                        partition ->
+                                                GroupRoutes.forOperators(
+                                                        settings,
+                                                        group.name(),
+                                                        partition,
+                                                        names,
+                                                        metrics);
+                                for (int p = 0; p < hosted.count(); p++) {
+                                    all.put(
+                                            Partition.name(group.name(), p),
+                                            new PartitionSite(group.name(), hosted, p, assembling));
+                                }
+                            });
             if (Suite.isMachine(group.machine())) {
                 GroupRoutes.addSuite(config, asSuite(each), routes);
             }

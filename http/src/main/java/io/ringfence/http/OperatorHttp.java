@@ -96,7 +96,10 @@ public final class OperatorHttp implements AutoCloseable {
         String page = config.getString("ringfence.status.page");
         if (!page.isEmpty()) return page;
         boolean everywhere = server.address().getAddress().isAnyLocalAddress();
-        return server.urlAt(everywhere ? config.getString("akka.remote.artery.canonical.hostname") : listening.host());
+        return server.urlAt(
+                everywhere
+                        ? config.getString("akka.remote.artery.canonical.hostname")
+                        : listening.host());
     }
 
     /**

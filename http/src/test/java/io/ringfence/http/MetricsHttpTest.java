@@ -135,11 +135,12 @@ class MetricsHttpTest {
                 .allSatisfy(query -> query.assertIsAnsweredBy(text + later));
     }
 
-    /** OwnMachineHttpTest checks the alerts for timers and outboxes. */
+    /** OwnMachineHttpTest and PartitionsHttpTest check the other alerts. */
     @Test
     void theAlertsQueryOnlyExportedMetricsAndLabels() throws IOException {
         assertThat(PromQuery.ofAlerts())
-                .filteredOn(query -> !query.expression().matches("(?s).*_(timer|outbox)_.*"))
+                .filteredOn(
+                        query -> !query.expression().matches("(?s).*_(timer|outbox|partitions)_.*"))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(query -> query.assertIsAnsweredBy(text));
     }

@@ -1,36 +1,36 @@
 package io.ringfence.sample;
 
-import java.lang.management.MemoryMXBean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.io.BufferedReader;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.lang.management.ManagementFactory;
-import io.ringfence.http.OperatorHttp;
-import java.nio.file.Path;
-import java.util.random.RandomGenerator;
-import io.ringfence.ReplicaSetup;
-import java.util.concurrent.Semaphore;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-
 import io.ringfence.Group;
 import io.ringfence.Ledger;
 import io.ringfence.Ledger.Command;
 import io.ringfence.Ledger.Totals;
+import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
+import io.ringfence.http.OperatorHttp;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
 
 /** An application with a partitioned {@link Ledger}. It responds to each line of its input. */
 public final class LedgerNode {
     private static final Duration WITHIN = Duration.ofMinutes(2);
     private static final int ACCOUNTS = 40;
     private static final int CLIENTS = 8;
-    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Executor AFTER_A_PAUSE =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     private final PartitionedClient<Command, Totals> ledger;
     private final AtomicLong done = new AtomicLong();
@@ -47,11 +47,15 @@ public final class LedgerNode {
      *     the initial nodes
      */
     public static void main(String[] arguments) throws InterruptedException, IOException {
-        var group = Group.of("ledger", new Ledger()).withPartitions(Integer.parseInt(arguments[2])).withVoters(arguments[3].split(",", -1));
+        var group =
+                Group.of("ledger", new Ledger())
+                        .withPartitions(Integer.parseInt(arguments[2]))
+                        .withVoters(arguments[3].split(",", -1));
         var host = ReplicaSetup.of(group, Path.of(arguments[0])).start();
         OperatorHttp.start(host, "127.0.0.1", Integer.parseInt(arguments[1]));
         LedgerNode node = new LedgerNode(host.partitioned(group));
-        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        BufferedReader in =
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             String[] words = line.split(" ", -1);
             System.out.println(words[0] + " " + node.respond(words));
@@ -73,7 +77,10 @@ public final class LedgerNode {
     /** Stores that many MiB. */
     private int fill(int mebibytes) {
         for (int n = 0; n < mebibytes * 32; n++) {
-            ledger.submit(new Ledger.Note("n" + n, "x".repeat(32 << 10)), WITHIN).toCompletableFuture().join().orElseThrow();
+            ledger.submit(new Ledger.Note("n" + n, "x".repeat(32 << 10)), WITHIN)
+                    .toCompletableFuture()
+                    .join()
+                    .orElseThrow();
         }
         return mebibytes;
     }
@@ -89,12 +96,18 @@ public final class LedgerNode {
             return;
         }
         RandomGenerator random = ThreadLocalRandom.current();
-        Command transfer = new Ledger.Transfer("a" + random.nextInt(ACCOUNTS), "a" + random.nextInt(ACCOUNTS), 1 + random.nextInt(1_000));
-        ledger.submit(transfer, WITHIN).thenAccept(outcome -> {
-            if (outcome instanceof Outcome.Done) done.incrementAndGet();
-            if (outcome instanceof Outcome.Unknown) unknown.incrementAndGet();
-            AFTER_A_PAUSE.execute(this::next);
-        });
+        Command transfer =
+                new Ledger.Transfer(
+                        "a" + random.nextInt(ACCOUNTS),
+                        "a" + random.nextInt(ACCOUNTS),
+                        1 + random.nextInt(1_000));
+        ledger.submit(transfer, WITHIN)
+                .thenAccept(
+                        outcome -> {
+                            if (outcome instanceof Outcome.Done) done.incrementAndGet();
+                            if (outcome instanceof Outcome.Unknown) unknown.incrementAndGet();
+                            AFTER_A_PAUSE.execute(this::next);
+                        });
     }
 
     /** The transfers that were done, and those with an unknown outcome. */
@@ -105,7 +118,10 @@ public final class LedgerNode {
     }
 
     private String totals() {
-        Totals all = ledger.queryAll(new Ledger.Read(""), WITHIN).toCompletableFuture().join().stream().map(Outcome::orElseThrow).reduce(Totals.NONE, Totals::plus);
+        Totals all =
+                ledger.queryAll(new Ledger.Read(""), WITHIN).toCompletableFuture().join().stream()
+                        .map(Outcome::orElseThrow)
+                        .reduce(Totals.NONE, Totals::plus);
         return all.cents() + " " + all.sent() + " " + all.received() + " " + all.disordered();
     }
 

@@ -280,7 +280,10 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     }
 
     private boolean isStopping() {
-        return stopped || CoordinatedShutdown.get(getContext().getSystem()).getShutdownReason().isPresent();
+        return stopped
+                || CoordinatedShutdown.get(getContext().getSystem())
+                        .getShutdownReason()
+                        .isPresent();
     }
 
     /** Stops the replica after a permanent error, so that another node can lead. */

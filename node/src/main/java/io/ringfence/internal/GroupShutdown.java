@@ -1,10 +1,7 @@
 package io.ringfence.internal;
 
-import java.util.ArrayList;
-import java.util.List;
-
-import akka.actor.Cancellable;
 import akka.Done;
+import akka.actor.Cancellable;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -13,6 +10,8 @@ import io.ringfence.internal.message.LeadershipTransferMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.WatchersMessage;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -92,7 +91,9 @@ final class GroupShutdown {
     }
 
     private void add(String phase, String what, Supplier<CompletionStage<Done>> task) {
-        tasks.add(shutdown.addCancellableTask(phase, "ringfence-" + what + "-of-" + shared.group(), task));
+        tasks.add(
+                shutdown.addCancellableTask(
+                        phase, "ringfence-" + what + "-of-" + shared.group(), task));
     }
 
     /** The replica stops while its node keeps running. */

@@ -1,7 +1,5 @@
 package io.ringfence.internal;
 
-import io.ringfence.internal.partition.RunningReplica;
-
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -40,6 +38,7 @@ import io.ringfence.internal.message.LeadershipTransferMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.StatusMessage;
+import io.ringfence.internal.partition.RunningReplica;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
@@ -80,7 +79,8 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     private final GroupActorMessage.Refs refs;
     private final CompletableFuture<?> end;
     private final ActorRef<GroupActorMessage> actor;
-    private volatile MemberGuard guard = (change, within) -> CompletableFuture.completedFuture(Optional.empty());
+    private volatile MemberGuard guard =
+            (change, within) -> CompletableFuture.completedFuture(Optional.empty());
     private ActorRef<GroupMessage<C, R>> ref;
 
     /** Says why a membership change must not be made. */
@@ -219,7 +219,15 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
             MemberChange change, Optional<EntryId> ifAt, Duration within) {
         Payload payload = MembersFormat.encode(change, ifAt);
         Deadline deadline = Deadline.after(within);
-        return guard.whyNot(change, within).thenCompose(why -> why.isPresent() ? Requester.rejected(why.get()) : membersRequest(ClientRequest.Kind.CHANGE_MEMBERS, payload, deadline.left()));
+        return guard.whyNot(change, within)
+                .thenCompose(
+                        why ->
+                                why.isPresent()
+                                        ? Requester.rejected(why.get())
+                                        : membersRequest(
+                                                ClientRequest.Kind.CHANGE_MEMBERS,
+                                                payload,
+                                                deadline.left()));
     }
 
     void guardMembers(MemberGuard by) {

@@ -1,24 +1,12 @@
 package io.ringfence.internal;
 
-import java.util.concurrent.CompletionStage;
-import io.ringfence.internal.partition.NodePartitions;
-import java.util.Optional;
-import io.ringfence.internal.partition.PartitionHost;
-import java.nio.file.Path;
-import akka.pattern.Patterns;
-import io.ringfence.protocol.partition.Placement;
-import io.ringfence.internal.partition.PlacementMachine;
-import io.ringfence.protocol.Rejection;
-import io.ringfence.internal.partition.RunningReplica;
-import java.util.Set;
-import java.util.function.Supplier;
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
+import akka.pattern.Patterns;
 import com.typesafe.config.Config;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
@@ -60,6 +48,10 @@ import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.metrics.HeapGauges;
 import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.internal.metrics.Traces;
+import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.partition.PartitionHost;
+import io.ringfence.internal.partition.PlacementMachine;
+import io.ringfence.internal.partition.RunningReplica;
 import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.Storage;
@@ -71,15 +63,22 @@ import io.ringfence.persistence.ChunkStores;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.LeaderSettings;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.partition.Placement;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Starts the groups of one node, and holds what they share. */
 public final class NodeGroups {
@@ -144,7 +143,11 @@ public final class NodeGroups {
     /** See {@link io.ringfence.Ringfence#init}. */
     public synchronized <S, C, R> GroupHandle<C, R> init(Group<S, C, R> group) {
         if (EventSourcedMachine.isPartitioned(group.machine())) {
-            throw new IllegalArgumentException("the state machine of " + group.name() + " is Partitioned: call Group.withPartitions, and start it with a ReplicaHost");
+            throw new IllegalArgumentException(
+                    "the state machine of "
+                            + group.name()
+                            + " is Partitioned: call Group.withPartitions, and start it with a"
+                            + " ReplicaHost");
         }
         return local(group);
     }
@@ -165,46 +168,75 @@ public final class NodeGroups {
     }
 
     /** The group that stores where the partitions of that group are. */
-    public static Group<Placement, PlacementMachine.Request, PlacementMachine.Reply> tableOf(Group<?, ?, ?> partitioned) {
-        return Group.of(partitioned.name(), new PlacementMachine()).withVoters(partitioned.voters());
+    public static Group<Placement, PlacementMachine.Request, PlacementMachine.Reply> tableOf(
+            Group<?, ?, ?> partitioned) {
+        return Group.of(partitioned.name(), new PlacementMachine())
+                .withVoters(partitioned.voters());
     }
 
     /** Starts the placement table of a group with partitions, and then the partitions. */
-    public synchronized <C, R> NodePartitions<C, R> partitions(Group<?, C, R> group, Path directory, Supplier<String> url) {
-        GroupValidator.check(group, Rosters.of(group, settings.replica(), system.settings().config()), settings.replica(), system.settings().config());
+    public synchronized <C, R> NodePartitions<C, R> partitions(
+            Group<?, C, R> group, Path directory, Supplier<String> url) {
+        GroupValidator.check(
+                group,
+                Rosters.of(group, settings.replica(), system.settings().config()),
+                settings.replica(),
+                system.settings().config());
         TypeProblems.log(group);
         var table = local(tableOf(group));
-        NodePartitions<C, R> partitions = new NodePartitions<>(new PartitionHost<>(
-                system, (EventSourcedMachine<?, C, ?, R>) group.machine(), group.partitions(), group.voters(), table.running(), new PartitionStarter(),
-                () -> data.current().map(DataOwnership.Held::ownership),
-                meterFactory.with("replica", settings.replica().name(), "group", group.name()), directory, url));
+        NodePartitions<C, R> partitions =
+                new NodePartitions<>(
+                        new PartitionHost<>(
+                                system,
+                                (EventSourcedMachine<?, C, ?, R>) group.machine(),
+                                group.partitions(),
+                                group.voters(),
+                                table.running(),
+                                new PartitionStarter(),
+                                () -> data.current().map(DataOwnership.Held::ownership),
+                                meterFactory.with(
+                                        "replica",
+                                        settings.replica().name(),
+                                        "group",
+                                        group.name()),
+                                directory,
+                                url));
         table.guardMembers(partitions::whyNot);
         return partitions;
     }
 
     /** Partitions take no part in downing or in the balancing of other groups' leaders. */
     private final class PartitionStarter implements RunningReplica.Starter {
-        private static final Rejection PLANNED = new Rejection.Failed("the placement table decides on the members of a partition: use ringfence drain");
+        private static final Rejection PLANNED =
+                new Rejection.Failed(
+                        "the placement table decides on the members of a partition: use ringfence"
+                                + " drain");
 
         /** Each run of a replica needs actors with other paths. */
         private int runs;
 
         @Override
-        public <C, R> RunningReplica<C, R> start(StateMachine<?, C, R> machine, Roster roster, Supplier<Set<ReplicaId>> peers) {
+        public <C, R> RunningReplica<C, R> start(
+                StateMachine<?, C, R> machine, Roster roster, Supplier<Set<ReplicaId>> peers) {
             GroupContext shared;
             synchronized (NodeGroups.this) {
                 shared = createContext(roster, machine, Optional.of(peers));
             }
             hosted.partitionStarted();
-            LocalGroupHandle<C, R> handle = spawn(machine, shared, GroupNodes.nameOf(roster.group()) + "." + ++runs);
-            handle.guardMembers((change, within) -> CompletableFuture.completedFuture(Optional.of(PLANNED)));
+            LocalGroupHandle<C, R> handle =
+                    spawn(machine, shared, GroupNodes.nameOf(roster.group()) + "." + ++runs);
+            handle.guardMembers(
+                    (change, within) -> CompletableFuture.completedFuture(Optional.of(PLANNED)));
             return handle.running();
         }
 
         @Override
         public CompletionStage<?> stop(RunningReplica<?, ?> replica) {
             hosted.partitionStopped();
-            return Patterns.gracefulStop(Adapter.toClassic(replica.actor()), STOP_TIMEOUT, new GroupActorMessage.Stop())
+            return Patterns.gracefulStop(
+                            Adapter.toClassic(replica.actor()),
+                            STOP_TIMEOUT,
+                            new GroupActorMessage.Stop())
                     .thenRun(() -> meterFactory.removeAll("group", replica.shared().group()));
         }
     }
@@ -232,7 +264,10 @@ public final class NodeGroups {
         return roster;
     }
 
-    private GroupContext createContext(Roster roster, StateMachine<?, ?, ?> machine, Optional<Supplier<Set<ReplicaId>>> peers) {
+    private GroupContext createContext(
+            Roster roster,
+            StateMachine<?, ?, ?> machine,
+            Optional<Supplier<Set<ReplicaId>>> peers) {
         MeterFactory own = meterFactory.with("replica", settings.replica().name());
         if (started.isEmpty()) {
             FailoverGauges.register(meterFactory, FailoverBound.of(system.settings().config()));
@@ -289,13 +324,15 @@ public final class NodeGroups {
 
     private <S, C, R> LocalGroupHandle<C, R> start(
             StateMachine<S, C, R> stateMachine, GroupContext shared) {
-        LocalGroupHandle<C, R> handle = spawn(stateMachine, shared, GroupNodes.nameOf(shared.group()));
+        LocalGroupHandle<C, R> handle =
+                spawn(stateMachine, shared, GroupNodes.nameOf(shared.group()));
         balance.tell(new BalanceActor.Started(shared, handle.running().refs().leadership()));
         SingletonPlaceholder.start(system, shared.group());
         return handle;
     }
 
-    private <S, C, R> LocalGroupHandle<C, R> spawn(StateMachine<S, C, R> stateMachine, GroupContext shared, String actorName) {
+    private <S, C, R> LocalGroupHandle<C, R> spawn(
+            StateMachine<S, C, R> stateMachine, GroupContext shared, String actorName) {
         int replyBytesMax = settings.replyBytesMax();
         SizeSetting kept =
                 SizeSetting.of(system.settings().config(), "ringfence.watches.kept-size");

@@ -65,6 +65,10 @@ final class DataFormatSamples {
                 "EntriesAppended-step",
                 new Event.EntriesAppended(
                         Samples.PREVIOUS, EntrySamples.stepEntries(), Samples.COMMIT));
+        all.put(
+                "EntriesAppended-messages",
+                new Event.EntriesAppended(
+                        Samples.PREVIOUS, EntrySamples.messageEntries(), Samples.COMMIT));
         all.put("SnapshotTaken-steps", new Event.SnapshotTaken(AFTER_STEPS, EntryId.of(3, 1)));
     }
 

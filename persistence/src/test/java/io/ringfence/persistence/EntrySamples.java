@@ -3,6 +3,10 @@ package io.ringfence.persistence;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import java.util.List;
@@ -74,6 +78,29 @@ final class EntrySamples {
                 Entry.of(EntryId.of(7, 42), 1_700_000_000_000L, new Content.VersionRaised(2)),
                 Entry.of(EntryId.of(7, 43), 1_700_000_000_001L, made),
                 Entry.of(EntryId.of(7, 44), 1_700_000_000_001L, refused));
+    }
+
+    /** A message that causes another one, and a message that is parked. */
+    static List<Entry> messageEntries() {
+        EntryEffects received =
+                EntryEffects.NONE.acknowledging(
+                        new Acknowledgement("from.3", new EventId(EntryId.of(2, 9), 1), true));
+        return List.of(
+                Entry.of(
+                        EntryId.of(7, 42),
+                        1_700_000_000_000L,
+                        Content.Decided.of(
+                                List.of(Payload.utf8("x")),
+                                received.sending(List.of(Sent.to(17, Payload.utf8("credit")))))),
+                Entry.of(
+                        EntryId.of(7, 43),
+                        1_700_000_000_001L,
+                        Content.Decided.of(
+                                List.of(),
+                                received.sending(
+                                        List.of(
+                                                Sent.parked(
+                                                        Payload.utf8("credit"), "it throws"))))));
     }
 
     static List<Entry> stepEntries() {

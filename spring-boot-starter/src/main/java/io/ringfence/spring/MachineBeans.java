@@ -1,16 +1,15 @@
 package io.ringfence.spring;
 
-import io.ringfence.HostedPartitions;
-import java.util.function.IntSupplier;
-import io.ringfence.api.Partitioned;
-import io.ringfence.persistence.StartupException;
-
 import io.ringfence.Group;
 import io.ringfence.HostedGroup;
+import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
 import io.ringfence.api.EventSourced;
+import io.ringfence.api.Partitioned;
 import io.ringfence.api.StateMachine;
+import io.ringfence.persistence.StartupException;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -35,8 +34,10 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
     Group<?, ?, ?> group(String name, IntSupplier partitions) {
         Object machine = beans.getBean(name);
         if (machine instanceof Partitioned<?, ?, ?, ?> keyed) {
-            if (isPartitioned(name)) return Group.of(name, keyed).withPartitions(partitions.getAsInt());
-            throw new StartupException("declare the bean " + name + " with its own class, or as Partitioned");
+            if (isPartitioned(name))
+                return Group.of(name, keyed).withPartitions(partitions.getAsInt());
+            throw new StartupException(
+                    "declare the bean " + name + " with its own class, or as Partitioned");
         }
         return machine instanceof EventSourced<?, ?, ?, ?> sourced
                 ? Group.of(name, sourced)
@@ -44,8 +45,8 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
     }
 
     /**
-     * Defines a {@link HostedGroup} or {@link HostedPartitions} with the types of each state machine, without creating a bean
-     * yet.
+     * Defines a {@link HostedGroup} or {@link HostedPartitions} with the types of each state
+     * machine, without creating a bean yet.
      */
     void defineClients() {
         for (String name : names()) {
@@ -53,7 +54,11 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
             RootBeanDefinition client = new RootBeanDefinition(type);
             client.setTargetType(clientType(type, typeOf(name)));
             client.setDependsOn(RingfenceAutoConfiguration.HOST);
-            client.setInstanceSupplier(() -> isPartitioned(name) ? hosted(name).partitions().orElseThrow() : hosted(name));
+            client.setInstanceSupplier(
+                    () ->
+                            isPartitioned(name)
+                                    ? hosted(name).partitions().orElseThrow()
+                                    : hosted(name));
             ((BeanDefinitionRegistry) beans).registerBeanDefinition(name + "Group", client);
         }
     }

@@ -1,8 +1,7 @@
 package io.ringfence.spring;
 
-import io.ringfence.HostedPartitions;
-
 import io.ringfence.HostedGroup;
+import io.ringfence.HostedPartitions;
 import io.ringfence.Registration;
 import io.ringfence.api.EventSourced;
 import io.ringfence.outbox.Outbox;
@@ -50,7 +49,9 @@ final class OutboxBeans implements SmartLifecycle {
                 (EventSourced<?, C, E, R>) machines.beans().getBean(group);
         HostedGroup<C, R> hosted = (HostedGroup<C, R>) machines.hosted(group);
         Outbox<E, C> handler = inSpringTransactions(outbox);
-        return hosted.partitions().map(all -> ((HostedPartitions<C, R>) all).deliver(machine, handler)).orElseGet(() -> hosted.deliver(machine, handler));
+        return hosted.partitions()
+                .map(all -> ((HostedPartitions<C, R>) all).deliver(machine, handler))
+                .orElseGet(() -> hosted.deliver(machine, handler));
     }
 
     @SuppressWarnings("unchecked") // the result of "in" is the same kind of handler

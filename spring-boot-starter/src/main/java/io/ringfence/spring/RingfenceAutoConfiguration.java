@@ -124,7 +124,8 @@ public final class RingfenceAutoConfiguration {
         private static ReplicaSetup<?, ?> setup(StarterNode node, MachineBeans machines) {
             ReplicaSetup<?, ?> setup = null;
             for (String name : machines.names()) {
-                Group<?, ?, ?> group = machines.group(name, node::partitions).withVoters(node.voters());
+                Group<?, ?, ?> group =
+                        machines.group(name, node::partitions).withVoters(node.voters());
                 setup = setup == null ? node.setup(group) : setup.withGroup(group);
             }
             return setup;

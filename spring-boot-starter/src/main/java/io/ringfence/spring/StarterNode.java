@@ -143,7 +143,9 @@ final class StarterNode implements AutoCloseable {
         int count = node.getInt("partitions");
         if (count != 0) return count;
         if (temporary.isPresent()) return TEMPORARY_PARTITIONS;
-        throw new StartupException("set ringfence.node.partitions to the number of partitions: about twice the most nodes that you expect. It can never change");
+        throw new StartupException(
+                "set ringfence.node.partitions to the number of partitions: about twice the most"
+                        + " nodes that you expect. It can never change");
     }
 
     List<String> voters() {

@@ -10,6 +10,9 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.Partitioned;
+import io.ringfence.api.PartitionedClient;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.DataDirectory;
@@ -37,7 +40,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.annotation.DirtiesContext;
 
-/** An application with two state machines, and settings that are meant for a group of three. */
+/** An application with three state machines, and settings that are meant for a group of three. */
 @RingfenceTest(
         classes = StarterTest.Shop.class,
         properties = {
@@ -54,6 +57,7 @@ class StarterTest {
 
     @Autowired private HostedGroup<String, Integer> first;
     @Autowired private HostedGroup<Long, Long> second;
+    @Autowired private PartitionedClient<Integer, String> third;
     @Autowired private ReplicaHost<?, ?> host;
     @Autowired private OperatorHttp http;
     @Autowired private HealthIndicator health;
@@ -94,6 +98,29 @@ class StarterTest {
         }
     }
 
+    /** Stores a number, and passes the next smaller one on. */
+    static final class Countdown implements Partitioned<String, Integer, Integer, String> {
+        @Override
+        public String key(Integer number) {
+            return number.toString();
+        }
+
+        @Override
+        public String empty() {
+            return "";
+        }
+
+        @Override
+        public Decision<Integer, String> decide(String seen, Context context, Integer number) {
+            return number <= 0 ? Decision.reply(seen) : send(number - 1).persist(number, "");
+        }
+
+        @Override
+        public String apply(String seen, Integer number) {
+            return seen + number;
+        }
+    }
+
     @SpringBootConfiguration
     @ImportAutoConfiguration(RingfenceAutoConfiguration.class)
     static class Shop {
@@ -105,6 +132,11 @@ class StarterTest {
         @Bean
         Total total() {
             return new Total();
+        }
+
+        @Bean
+        Countdown countdown() {
+            return new Countdown();
         }
 
         @Bean
@@ -162,6 +194,26 @@ class StarterTest {
                 .isEqualTo(5);
         assertThat(host.system().settings().config().getString("ringfence.profile"))
                 .isEqualTo("fast");
+    }
+
+    @Test
+    void aPartitionedStateMachineHasPartitions() {
+        third.submit(5, TIMEOUT).toCompletableFuture().join().orElseThrow();
+
+        await(
+                () -> {
+                    List<Outcome<String>> all =
+                            third.queryAll(0, TIMEOUT).toCompletableFuture().join();
+                    assertThat(all)
+                            .hasSize(3)
+                            .flatMap(
+                                    each ->
+                                            each.orElseThrow()
+                                                    .chars()
+                                                    .mapToObj(Character::toString)
+                                                    .toList())
+                            .containsExactlyInAnyOrder("1", "2", "3", "4", "5");
+                });
     }
 
     @Test

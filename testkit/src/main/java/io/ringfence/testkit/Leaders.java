@@ -1,7 +1,5 @@
 package io.ringfence.testkit;
 
-import java.util.stream.Stream;
-
 import static java.util.Objects.requireNonNull;
 
 import io.ringfence.api.Codec;
@@ -18,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Simulates the leaders of event-sourced groups. Each command is decided once, in the state that
@@ -54,7 +53,8 @@ final class Leaders<S, C, E, R> {
      * @param aheadMillis how far its clock was advanced to reach timers
      * @param messages the commands that its decisions have sent, which it receives itself
      */
-    private record Speculative<S>(S state, PendingEffects timers, long aheadMillis, List<Object> messages) {}
+    private record Speculative<S>(
+            S state, PendingEffects timers, long aheadMillis, List<Object> messages) {}
 
     private Speculative<S> start(S state) {
         return new Speculative<>(state, PendingEffects.NONE, 0, List.of());
@@ -85,7 +85,12 @@ final class Leaders<S, C, E, R> {
         Speculative<S> ahead = before;
         for (LogEntry command : commands) {
             ahead = receive(fire(jump(ahead, command), command, log), command, log);
-            ahead = decide(ahead, command, clients.command(ahead.state(), command.seed(), command.number()), log);
+            ahead =
+                    decide(
+                            ahead,
+                            command,
+                            clients.command(ahead.state(), command.seed(), command.number()),
+                            log);
         }
         return ahead;
     }
@@ -93,15 +98,18 @@ final class Leaders<S, C, E, R> {
     /** Decides on the messages in flight, so that their events are checked too. */
     @SuppressWarnings("unchecked") // a state machine sends its own commands
     private Speculative<S> receive(Speculative<S> before, LogEntry input, List<LogEntry> log) {
-        Speculative<S> ahead = new Speculative<>(before.state(), before.timers(), before.aheadMillis(), List.of());
-        for (Object message : before.messages().stream().limit(FIRINGS_MAX).toList()) ahead = decide(ahead, input, (C) message, log);
+        Speculative<S> ahead =
+                new Speculative<>(before.state(), before.timers(), before.aheadMillis(), List.of());
+        for (Object message : before.messages().stream().limit(FIRINGS_MAX).toList())
+            ahead = decide(ahead, input, (C) message, log);
         return ahead;
     }
 
     private Speculative<S> jump(Speculative<S> ahead, LogEntry input) {
         long until = ahead.timers().nextTimerMillis() - context(ahead, input).timeMillis();
         if (input.number() % JUMP_EVERY != 0 || until <= 0 || until > JUMP_MILLIS_MAX) return ahead;
-        return new Speculative<>(ahead.state(), ahead.timers(), ahead.aheadMillis() + until, ahead.messages());
+        return new Speculative<>(
+                ahead.state(), ahead.timers(), ahead.aheadMillis() + until, ahead.messages());
     }
 
     private static Context context(Speculative<?> ahead, LogEntry input) {
@@ -133,7 +141,8 @@ final class Leaders<S, C, E, R> {
             ahead =
                     after(
                             ahead,
-                            after, decision,
+                            after,
+                            decision,
                             DecisionEffects.of(decision).firing(key, context.timeMillis()));
         }
         return ahead;
@@ -148,15 +157,18 @@ final class Leaders<S, C, E, R> {
     }
 
     /** Omits the events, so that no outbox fills up. */
-    private Speculative<S> after(Speculative<S> before, S state, Decision<E, R> decision, EntryEffects effects) {
+    private Speculative<S> after(
+            Speculative<S> before, S state, Decision<E, R> decision, EntryEffects effects) {
         return new Speculative<>(
                 state,
                 before.timers().after(EntryId.ZERO, 0, List.of(), effects),
                 before.aheadMillis(),
-                Stream.concat(before.messages().stream(), decision.effects().messages().stream()).toList());
+                Stream.concat(before.messages().stream(), decision.effects().messages().stream())
+                        .toList());
     }
 
-    private Speculative<S> decide(Speculative<S> ahead, LogEntry input, C original, List<LogEntry> log) {
+    private Speculative<S> decide(
+            Speculative<S> ahead, LogEntry input, C original, List<LogEntry> log) {
         S state = ahead.state();
         C command = RoundTrip.ofCommands(codec).require(input, original);
         EntryCheck.Given<S> given = states.given(state, input);

@@ -1,15 +1,14 @@
 package io.ringfence.testkit;
 
-import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.Partitioned;
-import java.util.function.Predicate;
-
+import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.TypeCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -163,7 +162,12 @@ public final class MachineCheck<S, C, R> {
                             Optional.empty());
             MachineCheck<S, C, R> plain = commands(random -> null);
             return new MachineCheck<>(
-                    plain.machine, generators, plain.seeds, plain.history, plain.exempt, plain.invariant);
+                    plain.machine,
+                    generators,
+                    plain.seeds,
+                    plain.history,
+                    plain.exempt,
+                    plain.invariant);
         }
     }
 
@@ -178,7 +182,8 @@ public final class MachineCheck<S, C, R> {
                 new Generators<>(clients.commands(), clients.usesState(), Optional.of(queries)),
                 seeds,
                 history,
-                exempt, invariant);
+                exempt,
+                invariant);
     }
 
     /** Returns a check with this many simulation runs. The default is 10. */
@@ -193,7 +198,8 @@ public final class MachineCheck<S, C, R> {
      * @param except kinds that need not be reached, such as events that only earlier releases wrote
      */
     public MachineCheck<S, C, R> requireAllKinds(Class<?>... except) {
-        return new MachineCheck<>(machine, clients, seeds, history, Optional.of(List.of(except)), invariant);
+        return new MachineCheck<>(
+                machine, clients, seeds, history, Optional.of(List.of(except)), invariant);
     }
 
     /**
@@ -279,11 +285,18 @@ public final class MachineCheck<S, C, R> {
 
     @SuppressWarnings("unchecked") // the suite has the state machine of this check
     private Optional<MessagesCheck<S, C, ?, R>> messages(CheckSuite<C> suite, Coverage coverage) {
-        if (suite.machine() instanceof EventSourcedMachine<?, ?, ?, ?> sourced && sourced.definition() instanceof Partitioned<?, ?, ?, ?> keyed) {
-            return Optional.of(new MessagesCheck<>((Partitioned<S, C, ?, R>) keyed, clients, invariant.orElse(states -> true), coverage::command));
+        if (suite.machine() instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                && sourced.definition() instanceof Partitioned<?, ?, ?, ?> keyed) {
+            return Optional.of(
+                    new MessagesCheck<>(
+                            (Partitioned<S, C, ?, R>) keyed,
+                            clients,
+                            invariant.orElse(states -> true),
+                            coverage::command));
         }
         if (invariant.isEmpty()) return Optional.empty();
-        throw new IllegalStateException("an invariant needs a state machine that implements Partitioned");
+        throw new IllegalStateException(
+                "an invariant needs a state machine that implements Partitioned");
     }
 
     private void report(Coverage coverage, CheckSuite<C> suite) {

@@ -1,10 +1,8 @@
 package io.ringfence.testkit;
 
-import io.ringfence.protocol.effects.Envelope;
-import io.ringfence.api.Partitioned;
-
 import io.ringfence.api.Context;
 import io.ringfence.api.EventSourced;
+import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.outbox.Outbox;
@@ -14,6 +12,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
@@ -78,7 +77,8 @@ public final class MachineRun<S, C, E, R> {
     }
 
     /** Runs a state machine in that many partitions, which send commands to each other. */
-    public static <S, C, E, R> PartitionedRun<S, C, E, R> partitioned(Partitioned<S, C, E, R> machine, int partitions) {
+    public static <S, C, E, R> PartitionedRun<S, C, E, R> partitioned(
+            Partitioned<S, C, E, R> machine, int partitions) {
         return new PartitionedRun<>(machine, partitions);
     }
 
@@ -208,13 +208,20 @@ public final class MachineRun<S, C, E, R> {
     }
 
     private void acknowledge(Acknowledgement done) {
-        effects = effects.after(done.upTo().entry(), nowMillis, List.of(), EntryEffects.NONE.acknowledging(done));
+        effects =
+                effects.after(
+                        done.upTo().entry(),
+                        nowMillis,
+                        List.of(),
+                        EntryEffects.NONE.acknowledging(done));
     }
 
     /** The commands that wait for that partition, in order. */
     List<C> messagesTo(int partition) {
         List<C> all = new ArrayList<>();
-        effects.outbox(Envelope.outboxTo(partition)).events().forEach(each -> all.add(command(each)));
+        effects.outbox(Envelope.outboxTo(partition))
+                .events()
+                .forEach(each -> all.add(command(each)));
         return all;
     }
 

@@ -1,16 +1,16 @@
 package io.ringfence.testkit;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.function.Consumer;
+import io.ringfence.api.Partitioned;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import io.ringfence.api.Partitioned;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.SplittableRandom;
 
 /**
  * Runs generated commands on the partitions of a state machine, and delays and interleaves the
@@ -18,7 +18,11 @@ import java.util.SplittableRandom;
  *
  * @param delivered receives each message
  */
-record MessagesCheck<S, C, E, R>(Partitioned<S, C, E, R> machine, Generators<C> clients, Predicate<List<S>> invariant, Consumer<C> delivered) {
+record MessagesCheck<S, C, E, R>(
+        Partitioned<S, C, E, R> machine,
+        Generators<C> clients,
+        Predicate<List<S>> invariant,
+        Consumer<C> delivered) {
     /** With one partition all messages are in order, and with more they overtake each other. */
     private static final List<Integer> COUNTS = List.of(1, 2, 7);
 
@@ -74,7 +78,8 @@ record MessagesCheck<S, C, E, R>(Partitioned<S, C, E, R> machine, Generators<C> 
             try {
                 return Objects.requireNonNull(machine.key(command), "key returned null");
             } catch (RuntimeException e) {
-                throw violation(Property.COMMANDS_HAVE_KEYS, command + " has no key: " + e).causedBy(e);
+                throw violation(Property.COMMANDS_HAVE_KEYS, command + " has no key: " + e)
+                        .causedBy(e);
             }
         }
 
@@ -85,14 +90,16 @@ record MessagesCheck<S, C, E, R>(Partitioned<S, C, E, R> machine, Generators<C> 
                     .min(Comparator.naturalOrder())
                     .map(next -> next.isBefore(now) ? Duration.ZERO : Duration.between(now, next))
                     .filter(until -> until.compareTo(JUMP_MAX) < 0)
-                    .ifPresent(until -> {
-                        steps.add("timers after " + until);
-                        run.advance(until);
-                    });
+                    .ifPresent(
+                            until -> {
+                                steps.add("timers after " + until);
+                                run.advance(until);
+                            });
         }
 
         private boolean deliverOne(int down) {
-            List<PartitionedRun.Pair> open = run.waiting().stream().filter(pair -> pair.to() != down).toList();
+            List<PartitionedRun.Pair> open =
+                    run.waiting().stream().filter(pair -> pair.to() != down).toList();
             if (open.isEmpty()) return false;
             PartitionedRun.Pair pair = open.get(random.nextInt(open.size()));
             C message = run.next(pair);
@@ -101,26 +108,43 @@ record MessagesCheck<S, C, E, R>(Partitioned<S, C, E, R> machine, Generators<C> 
             try {
                 run.deliver(pair);
             } catch (RuntimeException e) {
-                throw violation(Property.MESSAGES_ARE_DECIDED, "the last message throws " + e).causedBy(e);
+                throw violation(Property.MESSAGES_ARE_DECIDED, "the last message throws " + e)
+                        .causedBy(e);
             }
             return true;
         }
 
         private void rest() {
             for (int count = 0; deliverOne(-1); count++) {
-                if (count == MESSAGES_MAX) throw violation(Property.MESSAGES_END, MESSAGES_MAX + " messages have followed each other");
+                if (count == MESSAGES_MAX)
+                    throw violation(
+                            Property.MESSAGES_END,
+                            MESSAGES_MAX + " messages have followed each other");
             }
             try {
-                if (!invariant.test(run.states())) throw violation(Property.INVARIANT_HOLDS, "it is false");
+                if (!invariant.test(run.states()))
+                    throw violation(Property.INVARIANT_HOLDS, "it is false");
             } catch (AssertionError e) {
-                throw violation(Property.INVARIANT_HOLDS, String.valueOf(e.getMessage())).causedBy(e);
+                throw violation(Property.INVARIANT_HOLDS, String.valueOf(e.getMessage()))
+                        .causedBy(e);
             }
             steps.clear();
         }
 
         private Violation violation(Property property, String what) {
-            List<String> last = steps.subList(Math.max(0, steps.size() - STEPS_SHOWN), steps.size());
-            return Violation.ofRun(property, seed, "seed " + seed + ", partitions: " + run.partitions().size() + "; " + what + "\n  the last steps:\n    " + String.join("\n    ", last));
+            List<String> last =
+                    steps.subList(Math.max(0, steps.size() - STEPS_SHOWN), steps.size());
+            return Violation.ofRun(
+                    property,
+                    seed,
+                    "seed "
+                            + seed
+                            + ", partitions: "
+                            + run.partitions().size()
+                            + "; "
+                            + what
+                            + "\n  the last steps:\n    "
+                            + String.join("\n    ", last));
         }
     }
 }

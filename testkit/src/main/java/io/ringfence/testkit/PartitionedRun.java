@@ -1,15 +1,15 @@
 package io.ringfence.testkit;
 
-import java.util.ArrayList;
-import java.time.Duration;
+import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine;
-import java.util.stream.IntStream;
+import io.ringfence.api.internal.Partition;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import io.ringfence.api.internal.Partition;
-import io.ringfence.api.Partitioned;
-import java.util.random.RandomGenerator;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * Runs a {@link Partitioned} state machine in a unit test, with a {@link MachineRun} for each
@@ -39,11 +39,22 @@ public final class PartitionedRun<S, C, E, R> {
 
     PartitionedRun(Partitioned<S, C, E, R> machine, int count) {
         if (count < 1 || count > Partition.COUNT_MAX) {
-            throw new IllegalArgumentException("the number of partitions must be from 1 to " + Partition.COUNT_MAX + ", but is " + count);
+            throw new IllegalArgumentException(
+                    "the number of partitions must be from 1 to "
+                            + Partition.COUNT_MAX
+                            + ", but is "
+                            + count);
         }
         EventSourcedMachine<S, C, E, R> whole = new EventSourcedMachine<>(machine);
         this.machine = machine;
-        this.partitions = IntStream.range(0, count).mapToObj(p -> new MachineRun<>(whole.in(new Partition(p, count)), MachineRun.START)).toList();
+        this.partitions =
+                IntStream.range(0, count)
+                        .mapToObj(
+                                p ->
+                                        new MachineRun<>(
+                                                whole.in(new Partition(p, count)),
+                                                MachineRun.START))
+                        .toList();
     }
 
     /** Chooses another order of delivery. The same seed gives the same order. */
@@ -83,7 +94,9 @@ public final class PartitionedRun<S, C, E, R> {
 
     /** The commands that were sent and not delivered, by sender, and then by receiver. */
     public List<C> inFlight() {
-        return waiting().stream().flatMap(pair -> partitions.get(pair.from()).messagesTo(pair.to()).stream()).toList();
+        return waiting().stream()
+                .flatMap(pair -> partitions.get(pair.from()).messagesTo(pair.to()).stream())
+                .toList();
     }
 
     /** Delivers one message, and returns it; empty if none is in flight. */
@@ -103,7 +116,9 @@ public final class PartitionedRun<S, C, E, R> {
      */
     public void deliverAll() {
         for (int delivered = 0; deliverOne().isPresent(); delivered++) {
-            if (delivered == MESSAGES_MAX) throw new IllegalStateException("the messages have not ended after " + MESSAGES_MAX);
+            if (delivered == MESSAGES_MAX)
+                throw new IllegalStateException(
+                        "the messages have not ended after " + MESSAGES_MAX);
         }
     }
 

@@ -61,7 +61,8 @@ enum Property {
     COMMANDS_HAVE_KEYS("every command has a key", ""),
     MESSAGES_ARE_DECIDED(
             "no message throws",
-            "a partition would park it as a dead letter: decide on a refusal, and send something back"),
+            "a partition would park it as a dead letter: decide on a refusal, and send something"
+                    + " back"),
     MESSAGES_END("messages end", "do two decisions send commands to each other for ever?"),
     INVARIANT_HOLDS(
             "the invariant holds when no message is in flight",

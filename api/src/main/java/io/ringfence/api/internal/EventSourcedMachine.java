@@ -1,9 +1,5 @@
 package io.ringfence.api.internal;
 
-import io.ringfence.protocol.effects.EntryEffects;
-import io.ringfence.api.Partitioned;
-import io.ringfence.protocol.effects.Sent;
-
 import static java.util.Objects.requireNonNull;
 
 import io.ringfence.api.Applied;
@@ -12,6 +8,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.EventSourced;
+import io.ringfence.api.Partitioned;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
@@ -21,6 +18,8 @@ import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Sent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,10 +43,20 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     /** Uses the state machine's own codecs, which write the current data format. */
     public EventSourcedMachine(EventSourced<S, C, E, R> definition) {
-        this(definition, definition.codec(), definition.events(), definition.snapshots(), Partition.WHOLE);
+        this(
+                definition,
+                definition.codec(),
+                definition.events(),
+                definition.snapshots(),
+                Partition.WHOLE);
     }
 
-    private EventSourcedMachine(EventSourced<S, C, E, R> definition, Codec<C, R> codec, EventCodec<E> events, SnapshotCodec<S> snapshots, Partition partition) {
+    private EventSourcedMachine(
+            EventSourced<S, C, E, R> definition,
+            Codec<C, R> codec,
+            EventCodec<E> events,
+            SnapshotCodec<S> snapshots,
+            Partition partition) {
         this.definition = definition;
         this.codec = codec;
         this.events = events;
@@ -76,13 +85,15 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     }
 
     public static boolean isPartitioned(StateMachine<?, ?, ?> machine) {
-        return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced && sourced.definition instanceof Partitioned;
+        return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                && sourced.definition instanceof Partitioned;
     }
 
     /** Throws {@link IllegalArgumentException} unless the state machine is {@link Partitioned}. */
     public String key(C command) {
         if (definition instanceof Partitioned<S, C, E, R> keyed) return keyed.key(command);
-        throw new IllegalArgumentException("only a state machine that implements Partitioned can send commands");
+        throw new IllegalArgumentException(
+                "only a state machine that implements Partitioned can send commands");
     }
 
     /** Returns the machine with its event type, if it wraps the given definition. */
@@ -178,12 +189,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             decoded.add(read);
         }
         return new EncodedDecision<>(
-                encoded,
-                reply.get(),
-                Optional.empty(),
-                after,
-                decoded,
-                effects(decision));
+                encoded, reply.get(), Optional.empty(), after, decoded, effects(decision));
     }
 
     @SuppressWarnings("unchecked") // a value of another type fails in the key function

@@ -1,9 +1,9 @@
 package io.ringfence.api.internal;
 
-import java.util.zip.CRC32C;
-import java.util.Objects;
 import io.ringfence.protocol.Payload;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.zip.CRC32C;
 
 /**
  * One of the partitions of a state machine.

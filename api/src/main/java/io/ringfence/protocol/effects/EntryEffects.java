@@ -40,7 +40,13 @@ public record EntryEffects(
     }
 
     /** Without messages. */
-    public EntryEffects(Optional<String> fired, Optional<Acknowledgement> acknowledged, List<String> cancelled, List<ScheduledTimer> scheduled, List<String> outboxes, long origin) {
+    public EntryEffects(
+            Optional<String> fired,
+            Optional<Acknowledgement> acknowledged,
+            List<String> cancelled,
+            List<ScheduledTimer> scheduled,
+            List<String> outboxes,
+            long origin) {
         this(fired, acknowledged, cancelled, scheduled, outboxes, origin, List.of());
     }
 
@@ -58,7 +64,8 @@ public record EntryEffects(
     public EntryEffects firing(String key, long nowMillis) {
         List<ScheduledTimer> later =
                 scheduled.stream().map(timer -> timer.notBefore(nowMillis + 1)).toList();
-        return new EntryEffects(Optional.of(key), acknowledged, cancelled, later, outboxes, origin, sent);
+        return new EntryEffects(
+                Optional.of(key), acknowledged, cancelled, later, outboxes, origin, sent);
     }
 
     public EntryEffects acknowledging(Acknowledgement acknowledgement) {
@@ -67,7 +74,8 @@ public record EntryEffects(
     }
 
     public EntryEffects sending(List<Sent> commands) {
-        return new EntryEffects(fired, acknowledged, cancelled, scheduled, outboxes, origin, commands);
+        return new EntryEffects(
+                fired, acknowledged, cancelled, scheduled, outboxes, origin, commands);
     }
 
     /**
@@ -78,7 +86,8 @@ public record EntryEffects(
             return acknowledged.map(a -> acknowledging(a.untracked())).orElse(this);
         }
         if (outboxes.isEmpty()) return this;
-        return new EntryEffects(fired, acknowledged, cancelled, scheduled, outboxes, leaderOrigin, sent);
+        return new EntryEffects(
+                fired, acknowledged, cancelled, scheduled, outboxes, leaderOrigin, sent);
     }
 
     public boolean isEmpty() {
@@ -87,7 +96,7 @@ public record EntryEffects(
                 && cancelled.isEmpty()
                 && scheduled.isEmpty()
                 && outboxes.isEmpty()
- && sent.isEmpty();
+                && sent.isEmpty();
     }
 
     /** A bound on the bytes in an entry; 0 without effects. Snapshot positions depend on it. */

@@ -1,7 +1,7 @@
 package io.ringfence.protocol.effects;
 
-import java.util.Optional;
 import io.ringfence.protocol.Payload;
+import java.util.Optional;
 
 /**
  * What makes a command a message between two partitions (ADR 0069). It travels in the command's

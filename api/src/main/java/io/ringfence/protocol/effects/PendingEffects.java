@@ -125,7 +125,9 @@ public final class PendingEffects {
         Payload copy = Payload.wrap(sent.command().toByteArray());
         OutboxEvent message = new OutboxEvent(id, stampMillis, copy, 0, metadata);
         if (sent.failure().isEmpty()) return with(sent.outbox(), message);
-        return with(sent.outbox(), new DeadLetter(message, id.entry(), stampMillis, sent.failure().get()));
+        return with(
+                sent.outbox(),
+                new DeadLetter(message, id.entry(), stampMillis, sent.failure().get()));
     }
 
     private PendingEffects with(String name, OutboxQueue outbox) {
@@ -142,7 +144,8 @@ public final class PendingEffects {
                 existing,
                 effects.scheduled(),
                 effects.outboxes(),
-                effects.origin(), effects.sent());
+                effects.origin(),
+                effects.sent());
     }
 
     /** In the order in which they fire. */

@@ -1,7 +1,7 @@
 package io.ringfence.protocol.effects;
 
-import java.util.Optional;
 import io.ringfence.protocol.Payload;
+import java.util.Optional;
 
 /**
  * A command that an entry stores for a partition.

@@ -1,12 +1,11 @@
 package io.ringfence.app.command;
 
-import io.ringfence.app.command.admin.PartitionCommands;
-
 import io.ringfence.app.command.admin.BackupCommand;
 import io.ringfence.app.command.admin.GroupCommands;
 import io.ringfence.app.command.admin.InspectCommands;
 import io.ringfence.app.command.admin.MemberCommands;
 import io.ringfence.app.command.admin.OutboxCommands;
+import io.ringfence.app.command.admin.PartitionCommands;
 import io.ringfence.app.command.admin.StatusCommand;
 import io.ringfence.app.command.data.BenchCommands;
 import io.ringfence.app.command.data.GetCommand;

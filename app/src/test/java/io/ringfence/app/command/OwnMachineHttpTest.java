@@ -196,7 +196,7 @@ class OwnMachineHttpTest {
         String scrape = METERS.scrape();
 
         assertThat(PromQuery.ofAlerts())
-                .filteredOn(query -> !query.expression().contains("disk_"))
+                .filteredOn(query -> !query.expression().matches("(?s).*(disk|partitions)_.*"))
                 .hasSizeGreaterThan(15)
                 .allSatisfy(query -> query.assertIsAnsweredBy(scrape));
     }

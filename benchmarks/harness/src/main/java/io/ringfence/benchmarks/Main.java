@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
             "'benchmarks/run tables [BASELINE] [TABLE...]' measures the manual's tables.",
             "'benchmarks/run groups [--delays] [JAR...]' measures 24 busy groups, also of other"
                     + " builds.",
+            "'benchmarks/run partitions [state] [cpu] [failover]' compares six nodes with three.",
             "'benchmarks/run outbox' measures concurrent calls of an outbox."
         })
 final class Main implements Callable<Integer> {

@@ -1,35 +1,36 @@
 package io.ringfence.multijvm.scaling;
 
-import java.util.IntSummaryStatistics;
-import io.ringfence.multijvm.harness.ClusterPlan;
-import java.time.Duration;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.sample.LedgerNode;
-import java.util.List;
-import java.util.function.LongSupplier;
-import java.util.Map;
-import java.nio.file.Path;
-import io.ringfence.multijvm.harness.Report;
-import java.util.Set;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
-import io.ringfence.multijvm.harness.TestCluster;
-import java.util.TreeSet;
-import java.net.URI;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.Ledger;
 import io.ringfence.Ledger.Totals;
 import io.ringfence.multijvm.harness.Application;
+import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.sample.LedgerNode;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** Nodes of {@link LedgerNode}, and what an operator does with them. */
 final class LedgerCluster implements AutoCloseable {
     private static final Duration COMMAND = Duration.ofMinutes(8);
-    private static final String STORED = "SELECT persistence_id FROM event_journal UNION SELECT persistence_id FROM snapshot UNION SELECT persistence_id FROM ringfence_chunk";
+    private static final String STORED =
+            "SELECT persistence_id FROM event_journal UNION SELECT persistence_id FROM snapshot"
+                    + " UNION SELECT persistence_id FROM ringfence_chunk";
 
     final TestCluster cluster;
     private final List<String> initial;
@@ -41,10 +42,30 @@ final class LedgerCluster implements AutoCloseable {
     LedgerCluster(String name, int partitions, String... nodes) {
         this.initial = List.of(nodes);
         this.partitions = partitions;
-        this.cluster = TestCluster.prepare(new ClusterPlan(name, initial, List.of(), "default", List.of(), List.of(), false, Map.of()));
-        Application own = Application.of(LedgerNode.class, node -> List.of(node.dataDirectory(), node.httpPort(), partitions, String.join(",", initial)));
-        Path ledger = Path.of(URI.create(Ledger.class.getProtectionDomain().getCodeSource().getLocation().toString()));
-        this.application = new Application(own.jar(), List.of(own.classes().get(0), ledger), own.words());
+        this.cluster =
+                TestCluster.prepare(
+                        new ClusterPlan(
+                                name, initial, List.of(), "default", List.of(), List.of(), false,
+                                Map.of()));
+        Application own =
+                Application.of(
+                        LedgerNode.class,
+                        node ->
+                                List.of(
+                                        node.dataDirectory(),
+                                        node.httpPort(),
+                                        partitions,
+                                        String.join(",", initial)));
+        Path ledger =
+                Path.of(
+                        URI.create(
+                                Ledger.class
+                                        .getProtectionDomain()
+                                        .getCodeSource()
+                                        .getLocation()
+                                        .toString()));
+        this.application =
+                new Application(own.jar(), List.of(own.classes().get(0), ledger), own.words());
     }
 
     Node first() {
@@ -74,7 +95,11 @@ final class LedgerCluster implements AutoCloseable {
 
     /** Starts a command against the first node. */
     NodeProcess launch(String... words) {
-        return local(Stream.concat(Stream.of(words), Stream.of("--url", "http://127.0.0.1:" + first().httpPort())).toList());
+        return local(
+                Stream.concat(
+                                Stream.of(words),
+                                Stream.of("--url", "http://127.0.0.1:" + first().httpPort()))
+                        .toList());
     }
 
     private NodeProcess local(List<String> words) {
@@ -97,7 +122,16 @@ final class LedgerCluster implements AutoCloseable {
     }
 
     NodeProcess restore(Path backup, String node) {
-        return local(List.of("restore", backup.toString(), "--replica", node, "--voters", String.join(",", initial), "--data-dir", cluster.node(node).dataDirectory().toString()));
+        return local(
+                List.of(
+                        "restore",
+                        backup.toString(),
+                        "--replica",
+                        node,
+                        "--voters",
+                        String.join(",", initial),
+                        "--data-dir",
+                        cluster.node(node).dataDirectory().toString()));
     }
 
     static List<JsonNode> items(JsonNode array) {
@@ -110,7 +144,9 @@ final class LedgerCluster implements AutoCloseable {
 
     /** The rows with a move. */
     List<JsonNode> moving() {
-        return items(placement().path("partitions")).stream().filter(row -> row.path("move").isObject()).toList();
+        return items(placement().path("partitions")).stream()
+                .filter(row -> row.path("move").isObject())
+                .toList();
     }
 
     /** Waits until that many nodes have equal shares of the replicas and of the leaders. */
@@ -120,7 +156,10 @@ final class LedgerCluster implements AutoCloseable {
 
     boolean isEven(int count) {
         JsonNode now = placement();
-        List<JsonNode> hosts = items(now.path("nodes")).stream().filter(node -> node.path("replicas").asInt() > 0).toList();
+        List<JsonNode> hosts =
+                items(now.path("nodes")).stream()
+                        .filter(node -> node.path("replicas").asInt() > 0)
+                        .toList();
         return now.path("health").path("state").asText().equals("healthy")
                 && hosts.size() == count
                 && isEven(hosts, "replicas", Math.min(3, initial.size()) * partitions)
@@ -128,7 +167,8 @@ final class LedgerCluster implements AutoCloseable {
     }
 
     private static boolean isEven(List<JsonNode> hosts, String field, int total) {
-        IntSummaryStatistics all = hosts.stream().mapToInt(node -> node.path(field).asInt()).summaryStatistics();
+        IntSummaryStatistics all =
+                hosts.stream().mapToInt(node -> node.path(field).asInt()).summaryStatistics();
         return all.getSum() == total && all.getMax() - all.getMin() <= 1;
     }
 
@@ -141,7 +181,9 @@ final class LedgerCluster implements AutoCloseable {
             }
         }
         Login database = Login.to(cluster.node(node));
-        cluster.await(node + " stores only " + hosted, () -> hosted.equals(new TreeSet<>(database.column(STORED))));
+        cluster.await(
+                node + " stores only " + hosted,
+                () -> hosted.equals(new TreeSet<>(database.column(STORED))));
     }
 
     long liveMebibytes(String node) {
@@ -161,15 +203,19 @@ final class LedgerCluster implements AutoCloseable {
         long[] outcomes = numbers("halt");
         Totals totals = awaitExact();
         assertThat(totals.sent()).isBetween(outcomes[0], outcomes[0] + outcomes[1]);
-        Report.line("%d transfers arrived once and in order; %d outcomes were unknown", totals.sent(), outcomes[1]);
+        Report.line(
+                "%d transfers arrived once and in order; %d outcomes were unknown",
+                totals.sent(), outcomes[1]);
     }
 
     /** Waits until no transfer is in flight. */
     Totals awaitExact() {
-        cluster.await("all transfers have arrived", () -> {
-            Totals now = totals();
-            return now.received() >= now.sent();
-        });
+        cluster.await(
+                "all transfers have arrived",
+                () -> {
+                    Totals now = totals();
+                    return now.received() >= now.sent();
+                });
         Totals totals = totals();
         assertThat(totals).isEqualTo(Totals.after(totals.sent()));
         return totals;
@@ -181,7 +227,9 @@ final class LedgerCluster implements AutoCloseable {
     }
 
     private long[] numbers(String topic) {
-        return Stream.of(first().process().ask(topic).split(" ", -1)).mapToLong(Long::parseLong).toArray();
+        return Stream.of(first().process().ask(topic).split(" ", -1))
+                .mapToLong(Long::parseLong)
+                .toArray();
     }
 
     @Override

@@ -1,25 +1,24 @@
 package io.ringfence.multijvm.scaling;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.function.BooleanSupplier;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.nio.file.Path;
-import io.ringfence.multijvm.harness.Report;
-import java.nio.file.StandardCopyOption;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-
 import static io.ringfence.multijvm.scaling.LedgerCluster.failure;
 import static io.ringfence.multijvm.scaling.LedgerCluster.succeeded;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.Report;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions move under transfers, while the nodes of the moves are killed and paused. */
 class ScalingIT {
@@ -70,7 +69,9 @@ class ScalingIT {
 
         ledger.haltAndCheck();
         ledger.cluster.nodes().forEach(node -> ledger.awaitRowsFreed(node.replica()));
-        ledger.cluster.await("the table has three voters again", () -> ledger.first().get("/v1/members").path("voters").size() == 3);
+        ledger.cluster.await(
+                "the table has three voters again",
+                () -> ledger.first().get("/v1/members").path("voters").size() == 3);
         assertThat(faults).isGreaterThanOrEqualTo(4);
     }
 
@@ -91,43 +92,59 @@ class ScalingIT {
         NodeProcess drain = ledger.launch("drain", node);
         disturbUntil(() -> !drain.isAlive(), faultsMax);
         succeeded(drain);
-        assertThat(drain.errorOutput()).anyMatch(line -> line.startsWith("replicas left on " + node));
-        ledger.cluster.await(node + " runs", () -> !ledger.cluster.node(node).get("/v1/partitions").isMissingNode());
+        assertThat(drain.errorOutput())
+                .anyMatch(line -> line.startsWith("replicas left on " + node));
+        ledger.cluster.await(
+                node + " runs",
+                () -> !ledger.cluster.node(node).get("/v1/partitions").isMissingNode());
         ledger.awaitRowsFreed(node);
         awaitHeapBelow(node, before - mebibytes / 2);
         ledger.remove(node);
     }
 
     private void awaitHeapBelow(String node, long mebibytes) {
-        ledger.cluster.await(node + " has less than " + mebibytes + " MiB", () -> ledger.liveMebibytes(node) < mebibytes);
-        Report.line("%s has %d MiB of heap, which had to be below %d MiB", node, ledger.liveMebibytes(node), mebibytes);
+        ledger.cluster.await(
+                node + " has less than " + mebibytes + " MiB",
+                () -> ledger.liveMebibytes(node) < mebibytes);
+        Report.line(
+                "%s has %d MiB of heap, which had to be below %d MiB",
+                node, ledger.liveMebibytes(node), mebibytes);
     }
 
     /** Hits the target, the source and the leader of a move in turn, with kills and pauses. */
     private void disturbUntil(BooleanSupplier finished, int faultsMax) {
         int last = faults + faultsMax;
-        ledger.cluster.await("the moves have finished", Duration.ofMinutes(10), () -> {
-            if (faults < last) ledger.moving().stream().findFirst().ifPresent(this::disturb);
-            return finished.getAsBoolean();
-        });
+        ledger.cluster.await(
+                "the moves have finished",
+                Duration.ofMinutes(10),
+                () -> {
+                    if (faults < last)
+                        ledger.moving().stream().findFirst().ifPresent(this::disturb);
+                    return finished.getAsBoolean();
+                });
     }
 
     private void disturb(JsonNode row) {
         JsonNode move = row.path("move");
         List<JsonNode> involved = List.of(move.path("to"), move.path("from"), row.path("leader"));
         String named = involved.get(faults % involved.size()).asText();
-        boolean spared = named.equals(ledger.first().replica()) || ledger.cluster.node(named) == null;
+        boolean spared =
+                named.equals(ledger.first().replica()) || ledger.cluster.node(named) == null;
         String victim = spared ? move.path("to").asText() : named;
         if (victim.equals(ledger.first().replica())) return;
         boolean kills = faults++ % 2 == 0;
-        Report.line("%s %s while %s moves: %s", kills ? "killing" : "pausing", victim, row.path("name"), move);
+        Report.line(
+                "%s %s while %s moves: %s",
+                kills ? "killing" : "pausing", victim, row.path("name"), move);
         if (kills) ledger.cluster.kill(victim);
         else ledger.cluster.pause(victim);
         // Clients get stuck at the partitions that it leads, so this includes their failovers.
         ledger.awaitTransfers();
         if (kills) ledger.start(victim);
         else ledger.cluster.resume(victim);
-        ledger.cluster.await(victim + " is ready", () -> ledger.cluster.node(victim).get("/health/ready").path("ready").asBoolean());
+        ledger.cluster.await(
+                victim + " is ready",
+                () -> ledger.cluster.node(victim).get("/health/ready").path("ready").asBoolean());
     }
 
     /** Returns the number of transfers that were done before the second of two backups. */
@@ -144,10 +161,20 @@ class ScalingIT {
         ledger.close();
         ledger = new LedgerCluster("restored-" + nodes.length, partitions, nodes);
         Path mixed = backups.resolve("earlier");
-        Files.copy(backups.resolve("later/ledger-1.backup"), mixed.resolve("ledger-1.backup"), StandardCopyOption.REPLACE_EXISTING);
-        assertThat(failure(ledger.restore(mixed, nodes[0]))).contains("different moments", "ledger-1.backup", "to partition 1 would have arrived");
+        Files.copy(
+                backups.resolve("later/ledger-1.backup"),
+                mixed.resolve("ledger-1.backup"),
+                StandardCopyOption.REPLACE_EXISTING);
+        assertThat(failure(ledger.restore(mixed, nodes[0])))
+                .contains(
+                        "different moments",
+                        "ledger-1.backup",
+                        "to partition 1 would have arrived");
 
-        Stream.of(nodes).map(node -> ledger.restore(backups.resolve("later"), node)).toList().forEach(LedgerCluster::succeeded);
+        Stream.of(nodes)
+                .map(node -> ledger.restore(backups.resolve("later"), node))
+                .toList()
+                .forEach(LedgerCluster::succeeded);
         ledger.startAll();
         long restored = ledger.awaitExact().sent();
         assertThat(restored).isGreaterThanOrEqualTo(transfers);

@@ -36,8 +36,8 @@ public final class SingletonPlaceholder {
     }
 
     /**
-     * Ignores the application's removal margin and lease for singletons. Two instances at once
-     * are harmless, and waiting would delay a leaving node.
+     * Ignores the application's removal margin and lease for singletons. Two instances at once are
+     * harmless, and waiting would delay a leaving node.
      */
     public static ClusterSingletonSettings harmlessTwice(ActorSystem<?> system) {
         ClusterSingletonSettings all = ClusterSingletonSettings.create(system);

@@ -1,8 +1,5 @@
 package io.ringfence.internal.context;
 
-import java.util.Set;
-import java.util.function.Supplier;
-
 import com.typesafe.config.Config;
 import io.ringfence.Failover;
 import io.ringfence.Settings;
@@ -16,6 +13,8 @@ import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.message.Response;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * What the actors of one group on one node share.
@@ -33,7 +32,7 @@ public record GroupContext(
         LeaderDecisions decisions,
         MemoryBudget budget,
         boolean warmup,
- Optional<Supplier<Set<ReplicaId>>> placed) {
+        Optional<Supplier<Set<ReplicaId>>> placed) {
     /** A group that has the default budget for itself. */
     public GroupContext(
             Roster roster,
@@ -50,7 +49,8 @@ public record GroupContext(
                 metrics,
                 decisions,
                 MemoryBudget.standard(),
-                false, Optional.empty());
+                false,
+                Optional.empty());
     }
 
     /** A warm-up group, whose only voter is named like this node's replica. */
@@ -63,7 +63,8 @@ public record GroupContext(
                 GroupMetrics.none(),
                 LeaderDecisions.none(),
                 MemoryBudget.standard(),
-                true, Optional.empty());
+                true,
+                Optional.empty());
     }
 
     public ReplicaId replica() {

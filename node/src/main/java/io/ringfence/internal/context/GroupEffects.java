@@ -1,19 +1,18 @@
 package io.ringfence.internal.context;
 
-import io.ringfence.protocol.effects.Envelope;
-import java.util.List;
-
 import io.ringfence.EffectsStatus;
 import io.ringfence.internal.metrics.EffectsMetrics;
 import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -207,16 +206,24 @@ public final class GroupEffects {
 
     /** The sums of the outboxes to all partitions, and the age of their oldest message. */
     private OutboxStatus allReceivers() {
-        List<OutboxStatus> all = applied.outboxes().keySet().stream().filter(Envelope::isToPartition).map(this::status).toList();
+        List<OutboxStatus> all =
+                applied.outboxes().keySet().stream()
+                        .filter(Envelope::isToPartition)
+                        .map(this::status)
+                        .toList();
         return new OutboxStatus(
                 Envelope.ALL_RECEIVERS,
                 all.stream().mapToLong(OutboxStatus::events).sum(),
                 all.stream().mapToLong(OutboxStatus::bytes).sum(),
                 Optional.empty(),
                 all.stream().mapToLong(OutboxStatus::ageMillis).max().orElse(0),
-                true, 0, Optional.empty(), Optional.empty(),
+                true,
+                0,
+                Optional.empty(),
+                Optional.empty(),
                 all.stream().flatMap(each -> each.stopped().stream()).findFirst(),
-                Optional.empty(), 0);
+                Optional.empty(),
+                0);
     }
 
     OutboxStatus status(String outbox) {

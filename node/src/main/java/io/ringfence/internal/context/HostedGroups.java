@@ -1,12 +1,11 @@
 package io.ringfence.internal.context;
 
-import java.util.concurrent.atomic.AtomicInteger;
-
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import io.ringfence.internal.config.GuestConfig;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The groups with a replica on this node. A replica that stops permanently does not affect the

@@ -195,7 +195,8 @@ public final class ReplicaStatusMapper {
                 -1);
     }
 
-    public static ReplicaRole role(ReplicaState s, VolatileState volatileState, PublishedState published) {
+    public static ReplicaRole role(
+            ReplicaState s, VolatileState volatileState, PublishedState published) {
         Standing.Kind kind = s.standing().kind();
         if (kind == Standing.Kind.UNFOUNDED) return ReplicaRole.UNINITIALIZED;
         if (kind == Standing.Kind.RECOVERING) {

@@ -1,8 +1,5 @@
 package io.ringfence.internal.inspect;
 
-import io.ringfence.protocol.effects.Envelope;
-import io.ringfence.protocol.effects.Sent;
-
 import static io.ringfence.internal.inspect.ValueJson.JSON;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,10 +15,12 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogLines;
@@ -78,7 +77,10 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
     }
 
     private static boolean isMessage(EntryEffects effects) {
-        return effects.acknowledged().map(Acknowledgement::outbox).filter(name -> Envelope.holdsCommands(name) && !Envelope.isToPartition(name)).isPresent();
+        return effects.acknowledged()
+                .map(Acknowledgement::outbox)
+                .filter(name -> Envelope.holdsCommands(name) && !Envelope.isToPartition(name))
+                .isPresent();
     }
 
     private static String kind(EntryEffects effects) {
@@ -140,7 +142,11 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                         .put("id", event.id().toString())
                         .put("time", time(event.firstStampMillis()))
                         .put("key", event.firstId() + (origin.isEmpty() ? "" : "-" + origin));
-        json.set("event", Envelope.holdsCommands(outbox) ? new ValueJson().decoded(event.event(), machine.codec()::decodeCommand) : event(event.event(), DataFormat.CURRENT, new ValueJson()));
+        json.set(
+                "event",
+                Envelope.holdsCommands(outbox)
+                        ? new ValueJson().decoded(event.event(), machine.codec()::decodeCommand)
+                        : event(event.event(), DataFormat.CURRENT, new ValueJson()));
         return new Page.Item(with(json, event.metadata()), List.of(event.event()));
     }
 

@@ -125,7 +125,8 @@ public final class Inspector {
 
     public ObjectNode deadLetters(String name, Page page) {
         Collection<DeadLetter> letters = pending().outbox(name).deadLetters();
-        return page.of(letters.stream(), letter -> json.of(name, letter)).put("total", letters.size());
+        return page.of(letters.stream(), letter -> json.of(name, letter))
+                .put("total", letters.size());
     }
 
     /** Whether the outbox has events, dead letters or a handler here. */

@@ -238,7 +238,8 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
 
     /** The nodes of a partition also change without an event of the cluster. */
     private Behavior<LeadershipTransferMessage> onNodeJoined() {
-        if (shared.isPartition()) localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
+        if (shared.isPartition())
+            localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
         return decide(new ManagerMessage.NodeJoined());
     }
 

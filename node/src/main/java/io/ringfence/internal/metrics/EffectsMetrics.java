@@ -1,12 +1,11 @@
 package io.ringfence.internal.metrics;
 
-import io.ringfence.protocol.effects.Envelope;
-
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.ringfence.EffectsStatus;
 import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.util.List;
 import java.util.Map;

@@ -1,20 +1,20 @@
 package io.ringfence.internal.partition;
 
-import java.time.Duration;
-import io.ringfence.internal.message.GroupActorMessage;
-import io.ringfence.internal.context.GroupContext;
-import io.ringfence.protocol.partition.Layout;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.TypeProblems;
+import io.ringfence.internal.message.GroupActorMessage;
+import io.ringfence.protocol.partition.Layout;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
-import io.ringfence.internal.config.Rosters;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.ringfence.internal.context.TypeProblems;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Registers this node in the placement table, or stops it if it does not fit the cluster. */
 final class Admission {
@@ -39,8 +39,16 @@ final class Admission {
         this.table = table;
         this.errands = errands;
         this.zone = host.config().getString("ringfence.zone");
-        this.layout = new Layout(host.count(), host.voters(), checksKeys ? KeySamples.of(host.machine()) : new TreeMap<>(), mark.map(RestoreMark::backup).orElse(""));
-        this.unfit = mark.isPresent() ? mark.get().conflictWith(layout) : TypeProblems.rejectionReason(host.group(), host.machine());
+        this.layout =
+                new Layout(
+                        host.count(),
+                        host.voters(),
+                        checksKeys ? KeySamples.of(host.machine()) : new TreeMap<>(),
+                        mark.map(RestoreMark::backup).orElse(""));
+        this.unfit =
+                mark.isPresent()
+                        ? mark.get().conflictWith(layout)
+                        : TypeProblems.rejectionReason(host.group(), host.machine());
     }
 
     /** Whether this node may run the partitions of that table. */
@@ -48,7 +56,8 @@ final class Admission {
         if (refused) return false;
         boolean created = !placement.rows().isEmpty();
         boolean known = placement.knows(host.here(), zone, layout);
-        Optional<String> refusal = placement.refusal(host.here(), layout).filter(why -> created || known);
+        Optional<String> refusal =
+                placement.refusal(host.here(), layout).filter(why -> created || known);
         if (refusal.isPresent()) return refuse(refusal.get());
         if (!known && isHost() && errands.isFree(this)) register(created);
         if (!created) logAwaited(placement);
@@ -58,24 +67,38 @@ final class Admission {
     /** An empty local replica does not show that the table is new, so that takes a current read. */
     private void register(boolean created) {
         if (created || unfit.isEmpty()) {
-            errands.run(this, table.submit(new PlacementChange.Register(host.here(), zone, layout), TableClient.TIMEOUT));
+            errands.run(
+                    this,
+                    table.submit(
+                            new PlacementChange.Register(host.here(), zone, layout),
+                            TableClient.TIMEOUT));
             errands.rest(this, Duration.ofSeconds(1));
             return;
         }
-        errands.run(this, table.read(TableClient.TIMEOUT), read -> {
-            if (read instanceof Outcome.Done<Placement> done && done.result().rows().isEmpty()) refuse(unfit.get());
-        });
+        errands.run(
+                this,
+                table.read(TableClient.TIMEOUT),
+                read -> {
+                    if (read instanceof Outcome.Done<Placement> done
+                            && done.result().rows().isEmpty()) refuse(unfit.get());
+                });
     }
 
     /** A node gets replicas once an operator has added it to the table's group. */
     private boolean isHost() {
         GroupContext shared = table.replica().shared();
-        return !Rosters.isReader(host.config()) && shared.members().latest().filter(members -> members.all().contains(shared.replica())).isPresent();
+        return !Rosters.isReader(host.config())
+                && shared.members()
+                        .latest()
+                        .filter(members -> members.all().contains(shared.replica()))
+                        .isPresent();
     }
 
     private boolean refuse(String why) {
         refused = true;
-        String cause = "%s cannot host the partitions of %s: %s".formatted(host.here(), host.group(), why.replaceAll("\\R", " "));
+        String cause =
+                "%s cannot host the partitions of %s: %s"
+                        .formatted(host.here(), host.group(), why.replaceAll("\\R", " "));
         table.replica().actor().tell(new GroupActorMessage.BootstrapRejected(cause));
         return false;
     }
@@ -84,7 +107,11 @@ final class Admission {
         Set<String> missing = new TreeSet<>(layout.voters());
         missing.removeIf(node -> layout.equals(placement.proposed().get(node)));
         if (placement.proposed().containsKey(host.here()) && !missing.equals(awaited)) {
-            LOG.info("the partitions of {} wait until {} have registered with the same number of partitions, key function and backup", host.group(), missing);
+            LOG.info(
+                    "the partitions of {} wait until {} have registered with the same number of"
+                            + " partitions, key function and backup",
+                    host.group(),
+                    missing);
             awaited = missing;
         }
     }

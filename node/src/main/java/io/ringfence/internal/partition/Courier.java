@@ -1,15 +1,15 @@
 package io.ringfence.internal.partition;
 
+import io.ringfence.LeaderTask;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.partition.Channel;
 import java.time.Duration;
-import io.ringfence.protocol.effects.Envelope;
-import io.ringfence.internal.context.GroupEffects;
 import java.util.HashMap;
-import java.util.function.IntFunction;
-import io.ringfence.LeaderTask;
 import java.util.Map;
-import io.ringfence.protocol.effects.PendingEffects;
-import io.ringfence.api.internal.client.Requester;
+import java.util.function.IntFunction;
 
 /**
  * Delivers the messages of one partition while this node leads it. Each receiver has at most one
@@ -18,7 +18,12 @@ import io.ringfence.api.internal.client.Requester;
  *
  * @param receivers the client of each partition
  */
-record Courier(int partition, RunningReplica<?, ?> replica, IntFunction<Requester<?, ?>> receivers, MessageGate gate) implements LeaderTask {
+record Courier(
+        int partition,
+        RunningReplica<?, ?> replica,
+        IntFunction<Requester<?, ?>> receivers,
+        MessageGate gate)
+        implements LeaderTask {
     private static final Duration IDLE = Duration.ofSeconds(30);
 
     @Override
@@ -34,7 +39,10 @@ record Courier(int partition, RunningReplica<?, ?> replica, IntFunction<Requeste
                 Duration wait = parked.advance(committed).orElse(IDLE);
                 for (String outbox : committed.outboxes().keySet()) {
                     if (!Envelope.isToPartition(outbox)) continue;
-                    Line line = lines.computeIfAbsent(outbox, name -> open(run, Envelope.receiverOf(name), committed));
+                    Line line =
+                            lines.computeIfAbsent(
+                                    outbox,
+                                    name -> open(run, Envelope.receiverOf(name), committed));
                     Duration due = line.advance(committed).orElse(IDLE);
                     if (due.compareTo(wait) < 0) wait = due;
                 }

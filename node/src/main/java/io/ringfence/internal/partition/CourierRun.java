@@ -1,18 +1,18 @@
 package io.ringfence.internal.partition;
 
-import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.persistence.codec.EffectsCodec;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.PendingEffects;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
-import java.time.Duration;
-import io.ringfence.persistence.codec.EffectsCodec;
-import io.ringfence.internal.context.GroupEffects;
-import java.util.Optional;
-import io.ringfence.api.Outcome;
-import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.effects.PendingEffects;
-import java.util.Queue;
 
 /** One epoch of a {@link Courier}. The results of its requests are handled on its own thread. */
 final class CourierRun {
@@ -30,15 +30,19 @@ final class CourierRun {
     }
 
     <T> void then(CompletionStage<T> request, Consumer<T> handler) {
-        request.thenAccept(result -> {
-            results.add(() -> handler.accept(result));
-            effects.wake();
-        });
+        request.thenAccept(
+                result -> {
+                    results.add(() -> handler.accept(result));
+                    effects.wake();
+                });
     }
 
-    void acknowledge(Acknowledgement what, Optional<Payload> command, Consumer<Outcome<Payload>> handler) {
+    void acknowledge(
+            Acknowledgement what, Optional<Payload> command, Consumer<Outcome<Payload>> handler) {
         Payload request = EffectsCodec.encode(what, command);
-        then(replica.requester().requestRaw(ClientRequest.Kind.ACKNOWLEDGE, request, TIMEOUT), handler);
+        then(
+                replica.requester().requestRaw(ClientRequest.Kind.ACKNOWLEDGE, request, TIMEOUT),
+                handler);
     }
 
     void handleResults() {

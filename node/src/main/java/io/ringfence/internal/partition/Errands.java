@@ -1,19 +1,19 @@
 package io.ringfence.internal.partition;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Deadline;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.ringfence.api.Outcome;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.Set;
 
 /**
  * The requests in flight of a node's partition thread, at most one for each subject. A partition
@@ -40,7 +40,9 @@ final class Errands {
         resting.put(subject, Deadline.after(time));
     }
 
-    /** Passes the result to {@code then} on the partition thread, once the subject is free again. */
+    /**
+     * Passes the result to {@code then} on the partition thread, once the subject is free again.
+     */
     <T> void run(Object subject, CompletionStage<T> request, Consumer<T> then) {
         running.add(subject);
         request.handleAsync((result, failure) -> finish(subject, result, failure, then), thread)
@@ -56,17 +58,23 @@ final class Errands {
 
     /** A request that is repeated after a pause if it was not done. */
     void run(Object subject, CompletionStage<? extends Outcome<?>> request) {
-        run(subject, request, outcome -> {
-            if (outcome instanceof Outcome.Done<?>) return;
-            LOG.debug("a request for {} is not done: {}", subject, outcome);
-            rest(subject, Duration.ofSeconds(1));
-        });
+        run(
+                subject,
+                request,
+                outcome -> {
+                    if (outcome instanceof Outcome.Done<?>) return;
+                    LOG.debug("a request for {} is not done: {}", subject, outcome);
+                    rest(subject, Duration.ofSeconds(1));
+                });
     }
 
     private static Void failed(Object subject, Throwable failure) {
         // The thread has stopped with its actor system.
         if (failure.getCause() instanceof RejectedExecutionException) return null;
-        LOG.warn("a step for {} has failed, and is tried again: {}", subject, failure.getCause().toString());
+        LOG.warn(
+                "a step for {} has failed, and is tried again: {}",
+                subject,
+                failure.getCause().toString());
         return null;
     }
 }

@@ -1,23 +1,23 @@
 package io.ringfence.internal.partition;
 
-import java.math.BigDecimal;
-import java.lang.reflect.Constructor;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.Map;
 import java.util.Optional;
-import java.lang.reflect.RecordComponent;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes key functions comparable: it builds one command of each record type, and asks for its key.
@@ -29,11 +29,32 @@ final class KeySamples {
 
     /** A constructor that rejects the first kind of text may accept the second. */
     private static final List<UnaryOperator<String>> TEXTS =
-            List.of(field -> "Sample/" + field + ":4711-b@Example.org", field -> field.toLowerCase(Locale.ROOT));
+            List.of(
+                    field -> "Sample/" + field + ":4711-b@Example.org",
+                    field -> field.toLowerCase(Locale.ROOT));
 
     private static final Map<Class<?>, Object> CONSTANTS =
-            Map.of(boolean.class, true, char.class, 'a', byte.class, (byte) 1, short.class, (short) 1, float.class, 1f, double.class, 1d,
-                    Optional.class, Optional.empty(), List.class, List.of(), Set.class, Set.of(), Map.class, Map.of());
+            Map.of(
+                    boolean.class,
+                    true,
+                    char.class,
+                    'a',
+                    byte.class,
+                    (byte) 1,
+                    short.class,
+                    (short) 1,
+                    float.class,
+                    1f,
+                    double.class,
+                    1d,
+                    Optional.class,
+                    Optional.empty(),
+                    List.class,
+                    List.of(),
+                    Set.class,
+                    Set.of(),
+                    Map.class,
+                    Map.of());
 
     private final UnaryOperator<String> text;
 
@@ -46,7 +67,11 @@ final class KeySamples {
 
     /** The keys by sample. Commands that cannot be built, or that have no key, are left out. */
     static <C> SortedMap<String, String> of(EventSourcedMachine<?, C, ?, ?> machine) {
-        Class<?> commands = TypeFactory.defaultInstance().constructType(machine.definition().getClass()).findTypeParameters(EventSourced.class)[1].getRawClass();
+        Class<?> commands =
+                TypeFactory.defaultInstance()
+                        .constructType(machine.definition().getClass())
+                        .findTypeParameters(EventSourced.class)[1]
+                        .getRawClass();
         SortedMap<String, String> keys = new TreeMap<>();
         for (Class<?> kind : kinds(commands)) {
             for (UnaryOperator<String> text : TEXTS) {
@@ -58,16 +83,21 @@ final class KeySamples {
 
     private static List<Class<?>> kinds(Class<?> type) {
         if (!type.isSealed() || type.isEnum()) return List.of(type);
-        return Stream.of(type.getPermittedSubclasses()).flatMap(sub -> kinds(sub).stream()).toList();
+        return Stream.of(type.getPermittedSubclasses())
+                .flatMap(sub -> kinds(sub).stream())
+                .toList();
     }
 
     @SuppressWarnings("unchecked") // the sample is of the machine's command type
-    private <C> boolean addTo(Map<String, String> keys, EventSourcedMachine<?, C, ?, ?> machine, Class<?> kind) {
+    private <C> boolean addTo(
+            Map<String, String> keys, EventSourcedMachine<?, C, ?, ?> machine, Class<?> kind) {
         try {
             C sample = (C) value(kind, "command", 0);
             String key = sample == null ? null : machine.key(sample);
             if (key == null) return false;
-            keys.put(kind.getSimpleName() + "#" + Integer.toHexString(recipe.toString().hashCode()), key);
+            keys.put(
+                    kind.getSimpleName() + "#" + Integer.toHexString(recipe.toString().hashCode()),
+                    key);
             return true;
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.debug("the command {} has no sample with a key", kind.getName(), e);
@@ -76,7 +106,8 @@ final class KeySamples {
     }
 
     /** Null for a type that is not known. */
-    private Object value(Class<?> declared, String field, int depth) throws ReflectiveOperationException {
+    private Object value(Class<?> declared, String field, int depth)
+            throws ReflectiveOperationException {
         Class<?> type = kinds(declared).get(0);
         recipe.append(field).append(':').append(type.getName()).append(' ');
         if (type.isRecord()) return depth < DEPTH_MAX ? record(type, depth) : null;

@@ -1,26 +1,26 @@
 package io.ringfence.internal.partition;
 
-import java.util.function.BiFunction;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletionStage;
+import akka.cluster.UniqueAddress;
+import akka.cluster.typed.Cluster;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.message.LeadershipTransferMessage;
-import java.util.Map;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
-import io.ringfence.protocol.partition.MoveRules;
-import java.util.Optional;
-import io.ringfence.api.Outcome;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.partition.Placement;
-import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.api.internal.client.Requester;
+import io.ringfence.protocol.partition.MoveRules;
+import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.Row;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import akka.cluster.UniqueAddress;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
-import akka.cluster.typed.Cluster;
 /**
  * Carries out {@link MoveRules} for the partitions that this node leads, and for the table if it
  * leads that. For the partition thread.
@@ -43,7 +43,10 @@ final class LeaderDuties {
 
     void perform(PartitionsView view, Map<Integer, ? extends RunningReplica<?, ?>> running) {
         table.replica().led().ifPresent(led -> forTable(view, led));
-        running.forEach((p, replica) -> replica.led().ifPresent(led -> forPartition(view.table(), p, replica, led)));
+        running.forEach(
+                (p, replica) ->
+                        replica.led()
+                                .ifPresent(led -> forPartition(view.table(), p, replica, led)));
         if (presence.isCalm()) yieldOne(view, running);
     }
 
@@ -54,47 +57,91 @@ final class LeaderDuties {
         if (forget.isPresent()) {
             errands.run(subject, table.submit(forget.get(), TableClient.TIMEOUT));
         } else if (MoveRules.tableChange(view.table(), led.latest(), view.up()).isPresent()) {
-            errands.run(subject, change(table.replica(), (now, members) -> MoveRules.tableChange(now, members, view.up())));
+            errands.run(
+                    subject,
+                    change(
+                            table.replica(),
+                            (now, members) -> MoveRules.tableChange(now, members, view.up())));
         }
     }
 
-    private void forPartition(Placement placement, int p, RunningReplica<?, ?> replica, RunningReplica.Led led) {
+    private void forPartition(
+            Placement placement, int p, RunningReplica<?, ?> replica, RunningReplica.Led led) {
         Subject subject = new Subject(replica.shared().group());
         if (!errands.isFree(subject)) return;
         Row row = placement.rows().get(p);
-        Optional<PlacementChange> report = MoveRules.report(p, row, led.committed(), led.epoch(), led.commitIndex());
+        Optional<PlacementChange> report =
+                MoveRules.report(p, row, led.committed(), led.epoch(), led.commitIndex());
         if (report.isPresent()) {
             errands.run(subject, table.submit(report.get(), TableClient.TIMEOUT));
         } else if (MoveRules.change(row, led.latest()).isPresent()) {
-            errands.run(subject, change(replica, (now, members) -> MoveRules.change(now.rows().get(p), members)));
+            errands.run(
+                    subject,
+                    change(
+                            replica,
+                            (now, members) -> MoveRules.change(now.rows().get(p), members)));
         }
     }
 
     /** Decides again on linearizable reads, because a stale table would repeat an old move. */
-    private CompletionStage<Outcome<Payload>> change(RunningReplica<?, ?> replica, BiFunction<Placement, Members, Optional<MemberChange>> rule) {
-        return replica.handle().members(TableClient.TIMEOUT).thenCompose(members -> table.read(TableClient.TIMEOUT).thenCompose(read -> {
-            if (members instanceof Outcome.Done<Members> known && read instanceof Outcome.Done<Placement> now) {
-                Optional<MemberChange> change = rule.apply(now.result(), known.result());
-                if (change.isPresent()) return replica.change(change.get(), known.at(), TableClient.TIMEOUT);
-            }
-            return Requester.rejected(new Rejection.NotServing("no change is confirmed"));
-        }));
+    private CompletionStage<Outcome<Payload>> change(
+            RunningReplica<?, ?> replica,
+            BiFunction<Placement, Members, Optional<MemberChange>> rule) {
+        return replica.handle()
+                .members(TableClient.TIMEOUT)
+                .thenCompose(
+                        members ->
+                                table.read(TableClient.TIMEOUT)
+                                        .thenCompose(
+                                                read -> {
+                                                    if (members
+                                                                    instanceof
+                                                                    Outcome.Done<Members> known
+                                                            && read
+                                                                    instanceof
+                                                                    Outcome.Done<Placement> now) {
+                                                        Optional<MemberChange> change =
+                                                                rule.apply(
+                                                                        now.result(),
+                                                                        known.result());
+                                                        if (change.isPresent())
+                                                            return replica.change(
+                                                                    change.get(),
+                                                                    known.at(),
+                                                                    TableClient.TIMEOUT);
+                                                    }
+                                                    return Requester.rejected(
+                                                            new Rejection.NotServing(
+                                                                    "no change is confirmed"));
+                                                }));
     }
 
     /** One transfer in each round, so that only one partition pauses at a time. */
-    private void yieldOne(PartitionsView view, Map<Integer, ? extends RunningReplica<?, ?>> running) {
+    private void yieldOne(
+            PartitionsView view, Map<Integer, ? extends RunningReplica<?, ?>> running) {
         for (int i = 1; i <= host.count(); i++) {
             int p = (lastYielded + i) % host.count();
             RunningReplica<?, ?> replica = running.get(p);
             if (replica == null || !replica.leads()) continue;
             Row row = view.table().rows().get(p);
-            Set<String> steady = row.nodes().stream()
-                    .filter(node -> node.equals(host.here()) || (presence.isSteady(node) && view.isReady(node, p)))
-                    .collect(Collectors.toSet());
-            Optional<String> to = MoveRules.leader(view.table(), row, steady).filter(node -> !node.equals(host.here()));
+            Set<String> steady =
+                    row.nodes().stream()
+                            .filter(
+                                    node ->
+                                            node.equals(host.here())
+                                                    || (presence.isSteady(node)
+                                                            && view.isReady(node, p)))
+                            .collect(Collectors.toSet());
+            Optional<String> to =
+                    MoveRules.leader(view.table(), row, steady)
+                            .filter(node -> !node.equals(host.here()));
             if (to.isEmpty()) continue;
             UniqueAddress self = Cluster.get(host.system()).selfMember().uniqueAddress();
-            replica.refs().leadership().tell(new LeadershipTransferMessage.YieldLeadership(self, ReplicaId.of(to.get())));
+            replica.refs()
+                    .leadership()
+                    .tell(
+                            new LeadershipTransferMessage.YieldLeadership(
+                                    self, ReplicaId.of(to.get())));
             lastYielded = p;
             return;
         }

@@ -1,24 +1,24 @@
 package io.ringfence.internal.partition;
 
-import io.ringfence.protocol.effects.Acknowledgement;
-import io.ringfence.protocol.partition.Channel;
-import java.util.Comparator;
-import java.util.concurrent.CompletionStage;
+import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Deadline;
-import java.time.Duration;
+import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.partition.Channel;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.ringfence.protocol.Members;
-import java.util.Optional;
-import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.client.PartitionRouter;
-import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.effects.PendingEffects;
-import io.ringfence.api.internal.client.Requester;
-import java.util.stream.Stream;
 
 /** Sends the messages of one {@link Channel}, and acknowledges them. For the courier's thread. */
 final class Line {
@@ -53,7 +53,9 @@ final class Line {
 
     /** Returns the time until something is due, unless that is a result or a new message. */
     Optional<Duration> advance(PendingEffects committed) {
-        return Stream.of(send(committed), acknowledge(committed)).flatMap(Optional::stream).min(Comparator.naturalOrder());
+        return Stream.of(send(committed), acknowledge(committed))
+                .flatMap(Optional::stream)
+                .min(Comparator.naturalOrder());
     }
 
     private Optional<Duration> send(PendingEffects committed) {
@@ -63,18 +65,25 @@ final class Line {
         if (batch.isEmpty()) return Optional.empty();
         if (!run.gate.enter()) return Optional.of(PAUSE_FIRST);
         sending = true;
-        CompletionStage<List<Outcome<Payload>>> outcomes = PartitionRouter.all(batch.size(),
-                i -> receiver.submitRaw(batch.get(i).command(), batch.get(i).metadata(), CourierRun.TIMEOUT));
+        CompletionStage<List<Outcome<Payload>>> outcomes =
+                PartitionRouter.all(
+                        batch.size(),
+                        i ->
+                                receiver.submitRaw(
+                                        batch.get(i).command(),
+                                        batch.get(i).metadata(),
+                                        CourierRun.TIMEOUT));
         run.then(outcomes.whenComplete((all, failure) -> run.gate.leave()), this::onOutcomes);
         return Optional.empty();
     }
 
     private void onOutcomes(List<Outcome<Payload>> outcomes) {
         sending = false;
-        Optional<EventId> receipt = outcomes.stream()
-                .filter(Outcome.Done.class::isInstance)
-                .map(done -> Envelope.lastOf(done.orElseThrow()))
-                .max(Comparator.naturalOrder());
+        Optional<EventId> receipt =
+                outcomes.stream()
+                        .filter(Outcome.Done.class::isInstance)
+                        .map(done -> Envelope.lastOf(done.orElseThrow()))
+                        .max(Comparator.naturalOrder());
         if (receipt.isEmpty() || receipt.get().equals(channel.position())) {
             failed(outcomes.get(0));
         } else if (channel.continuesAt(receipt.get(), run.effects.pending()) || isAccepted()) {
@@ -101,7 +110,10 @@ final class Line {
 
     /** The messages behind one that is rejected would only fill the receiver's log. */
     private void failed(Outcome<Payload> first) {
-        String why = first instanceof Outcome.Rejected<Payload> rejected ? rejected.rejection().reason() : "the outcome is unknown, so they are sent again";
+        String why =
+                first instanceof Outcome.Rejected<Payload> rejected
+                        ? rejected.rejection().reason()
+                        : "the outcome is unknown, so they are sent again";
         pause();
         run.effects.failed(channel.outbox(), failures, why);
         if (failures == LOGGED_FAILURE) LOG.warn("{} are held up: {}", subject(), why);
@@ -109,38 +121,49 @@ final class Line {
 
     private void pause() {
         batchSize = 1;
-        sendAt = Deadline.after(PAUSE_FIRST.multipliedBy(1L << Math.min(failures++, DOUBLINGS_MAX)));
+        sendAt =
+                Deadline.after(PAUSE_FIRST.multipliedBy(1L << Math.min(failures++, DOUBLINGS_MAX)));
     }
 
     /** A replaced leader would report its successor's progress, so a read checks the epoch. */
     private void stop(EventId receipt) {
         pause();
         sending = true;
-        run.then(run.replica.handle().members(CourierRun.TIMEOUT), read -> {
-            sending = false;
-            if (!(read instanceof Outcome.Done<Members>) || !run.replica.leads()) return;
-            String why = "the receiver has taken messages up to %s, and the sender expects %s, so one of them has lost entries. To continue with both as they are, run: ringfence outbox accept %s"
-                    .formatted(receipt, channel.position(), channel.outbox());
-            if (!stopped) LOG.error("{} have stopped: {}", subject(), why);
-            stopped = true;
-            run.effects.stopped(channel.outbox(), failures, why, "lost");
-        });
+        run.then(
+                run.replica.handle().members(CourierRun.TIMEOUT),
+                read -> {
+                    sending = false;
+                    if (!(read instanceof Outcome.Done<Members>) || !run.replica.leads()) return;
+                    String why =
+                            "the receiver has taken messages up to %s, and the sender expects %s, so one of them has lost entries. To continue with both as they are, run: ringfence outbox accept %s"
+                                    .formatted(receipt, channel.position(), channel.outbox());
+                    if (!stopped) LOG.error("{} have stopped: {}", subject(), why);
+                    stopped = true;
+                    run.effects.stopped(channel.outbox(), failures, why, "lost");
+                });
     }
 
     private Optional<Duration> acknowledge(PendingEffects committed) {
         Optional<Acknowledgement> due = channel.acknowledgement(committed);
         if (acknowledging || due.isEmpty()) return Optional.empty();
-        if (unacknowledged < BATCH_MAX / 4 && !acknowledgeAt.isOver()) return Optional.of(acknowledgeAt.left());
+        if (unacknowledged < BATCH_MAX / 4 && !acknowledgeAt.isOver())
+            return Optional.of(acknowledgeAt.left());
         acknowledging = true;
         unacknowledged = 0;
-        run.acknowledge(due.get(), Optional.empty(), outcome -> {
-            acknowledging = false;
-            acknowledgeAt = Deadline.after(UNACKNOWLEDGED);
-        });
+        run.acknowledge(
+                due.get(),
+                Optional.empty(),
+                outcome -> {
+                    acknowledging = false;
+                    acknowledgeAt = Deadline.after(UNACKNOWLEDGED);
+                });
         return Optional.empty();
     }
 
     private String subject() {
-        return "the messages from " + run.replica.shared().group() + " to partition " + channel.to();
+        return "the messages from "
+                + run.replica.shared().group()
+                + " to partition "
+                + channel.to();
     }
 }

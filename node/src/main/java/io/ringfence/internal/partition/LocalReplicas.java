@@ -1,48 +1,48 @@
 package io.ringfence.internal.partition;
 
+import akka.actor.CoordinatedShutdown;
+import io.ringfence.GroupHandle;
+import io.ringfence.Registration;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.message.MembersFormat;
+import io.ringfence.persistence.Journal;
+import io.ringfence.persistence.Ownership;
+import io.ringfence.persistence.snapshot.ReplicaRows;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.partition.HostingRules;
+import io.ringfence.protocol.partition.HostingRules.Evidence;
+import io.ringfence.protocol.partition.HostingRules.Held;
+import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.PlacementChange;
+import io.ringfence.protocol.partition.Row;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import io.ringfence.api.internal.client.ClientRequest;
 import java.util.Collections;
-import java.util.stream.Collectors;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import akka.actor.CoordinatedShutdown;
-import io.ringfence.api.internal.client.Deadline;
-import java.time.Duration;
 import java.util.function.Function;
-import io.ringfence.GroupHandle;
-import java.util.HashMap;
-import io.ringfence.protocol.partition.HostingRules;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import io.ringfence.persistence.Journal;
-import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.ringfence.protocol.Members;
-import io.ringfence.internal.message.MembersFormat;
-import io.ringfence.internal.config.NodeHeap;
-import java.util.Optional;
-import io.ringfence.api.Outcome;
-import io.ringfence.persistence.Ownership;
-import io.ringfence.api.internal.Partition;
-import io.ringfence.api.internal.client.PartitionRouter;
-import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.partition.Placement;
-import io.ringfence.protocol.partition.PlacementChange;
-import io.ringfence.Registration;
-import io.ringfence.protocol.ReplicaId;
-import io.ringfence.persistence.snapshot.ReplicaRows;
-import io.ringfence.api.internal.client.Requester;
-import io.ringfence.protocol.Roster;
-import io.ringfence.protocol.partition.Row;
-import java.util.Set;
-import java.util.stream.Stream;
 
-import io.ringfence.protocol.partition.HostingRules.Evidence;
-import io.ringfence.protocol.partition.HostingRules.Held;
 /**
  * Starts, stops and deletes the replicas of this node, as {@link HostingRules} decides. Only {@link
  * #running} and {@link #onEach} are thread-safe.
@@ -73,7 +73,12 @@ final class LocalReplicas<C, R> {
     private Optional<Deadline> scanAt = Optional.of(Deadline.after(Duration.ZERO));
     private boolean scanned;
 
-    LocalReplicas(PartitionHost<C, R> host, TableClient table, PartitionRouter<C, R> router, MessageGate gate, Errands errands) {
+    LocalReplicas(
+            PartitionHost<C, R> host,
+            TableClient table,
+            PartitionRouter<C, R> router,
+            MessageGate gate,
+            Errands errands) {
         this.host = host;
         this.table = table;
         this.router = router;
@@ -82,7 +87,10 @@ final class LocalReplicas<C, R> {
         this.rows = new ReplicaRows(Journal.database(host.config()));
         this.held = new Held[host.count()];
         Arrays.fill(held, Held.NOTHING);
-        this.forwarders = IntStream.range(0, host.count()).mapToObj(p -> new Forwarders(host.system(), host.nameOf(p))).toList();
+        this.forwarders =
+                IntStream.range(0, host.count())
+                        .mapToObj(p -> new Forwarders(host.system(), host.nameOf(p)))
+                        .toList();
     }
 
     Map<Integer, RunningReplica<C, R>> running() {
@@ -107,7 +115,8 @@ final class LocalReplicas<C, R> {
     }
 
     private void scan() {
-        Set<String> stored = rows.stored(IntStream.range(0, held.length).mapToObj(this::persistenceId).toList());
+        Set<String> stored =
+                rows.stored(IntStream.range(0, held.length).mapToObj(this::persistenceId).toList());
         for (int p = 0; p < held.length; p++) {
             if (held[p] != Held.NOTHING || !stored.contains(persistenceId(p))) continue;
             held[p] = scanned ? Held.RETIRED : Held.STORED;
@@ -122,10 +131,16 @@ final class LocalReplicas<C, R> {
 
     private void step(int p, Row row, Optional<Evidence> evidence) {
         switch (HostingRules.ALL.next(row, host.here(), held[p], evidence)) {
-            case NONE -> evidence.ifPresentOrElse(any -> errands.rest(new Subject(p), RETRY), () -> recover(p, row));
+            case NONE ->
+                    evidence.ifPresentOrElse(
+                            any -> errands.rest(new Subject(p), RETRY), () -> recover(p, row));
             case CONFIRM -> confirm(p);
             case START_JOINER -> start(p, Roster.joining(host.nameOf(p)), Held.JOINER);
-            case START_FOUNDER -> start(p, Roster.of(host.nameOf(p), row.nodes().toArray(String[]::new)), Held.FOUNDER);
+            case START_FOUNDER ->
+                    start(
+                            p,
+                            Roster.of(host.nameOf(p), row.nodes().toArray(String[]::new)),
+                            Held.FOUNDER);
             case STOP -> stop(p, Held.STORED);
             case RETIRE -> stop(p, Held.RETIRED);
             case DELETE -> delete(p);
@@ -136,28 +151,56 @@ final class LocalReplicas<C, R> {
     private void recover(int p, Row row) {
         RunningReplica<C, R> replica = running.get(p);
         if (replica == null || !row.bootstrapped() || !replica.isRecoverySource()) return;
-        errands.run(new Subject(p), table.submit(new PlacementChange.Recover(p), TableClient.TIMEOUT));
+        errands.run(
+                new Subject(p), table.submit(new PlacementChange.Recover(p), TableClient.TIMEOUT));
     }
 
     private void confirm(int p) {
-        CompletionStage<Runnable> next = table.read(TableClient.TIMEOUT).thenCompose(read -> {
-            boolean current = read instanceof Outcome.Done<Placement>;
-            Row row = read.orElseGet(failed -> table.newest()).rows().get(p);
-            CompletionStage<Optional<Members>> members = current && !row.involves(host.here()) ? members(p) : CompletableFuture.completedFuture(Optional.empty());
-            return members.thenApply(said -> () -> step(p, row, Optional.of(new Evidence(current, said))));
-        });
+        CompletionStage<Runnable> next =
+                table.read(TableClient.TIMEOUT)
+                        .thenCompose(
+                                read -> {
+                                    boolean current = read instanceof Outcome.Done<Placement>;
+                                    Row row =
+                                            read.orElseGet(failed -> table.newest()).rows().get(p);
+                                    CompletionStage<Optional<Members>> members =
+                                            current && !row.involves(host.here())
+                                                    ? members(p)
+                                                    : CompletableFuture.completedFuture(
+                                                            Optional.empty());
+                                    return members.thenApply(
+                                            said ->
+                                                    () ->
+                                                            step(
+                                                                    p,
+                                                                    row,
+                                                                    Optional.of(
+                                                                            new Evidence(
+                                                                                    current,
+                                                                                    said))));
+                                });
         errands.run(new Subject(p), next, Runnable::run);
     }
 
     private CompletionStage<Optional<Members>> members(int p) {
-        return router.partition(p).requester()
+        return router.partition(p)
+                .requester()
                 .requestRaw(ClientRequest.Kind.MEMBERS, Payload.EMPTY, TableClient.TIMEOUT)
-                .thenApply(said -> Requester.mapped(said, MembersFormat::members).map(Optional::of).orElseGet(failed -> Optional.empty()));
+                .thenApply(
+                        said ->
+                                Requester.mapped(said, MembersFormat::members)
+                                        .map(Optional::of)
+                                        .orElseGet(failed -> Optional.empty()));
     }
 
     private void start(int p, Roster roster, Held as) {
         if (CoordinatedShutdown.get(host.system()).getShutdownReason().isPresent()) return;
-        RunningReplica<C, R> replica = host.starter().start(host.machine().in(new Partition(p, held.length)), roster, () -> peers(p));
+        RunningReplica<C, R> replica =
+                host.starter()
+                        .start(
+                                host.machine().in(new Partition(p, held.length)),
+                                roster,
+                                () -> peers(p));
         held[p] = as;
         running.put(p, replica);
         forwarders.get(p).to(replica.actor());
@@ -167,7 +210,9 @@ final class LocalReplicas<C, R> {
 
     private Set<ReplicaId> peers(int p) {
         Row row = table.newest().rows().get(p);
-        return Stream.concat(row.nodes().stream(), row.move().map(Row.Move::to).stream()).map(ReplicaId::of).collect(Collectors.toSet());
+        return Stream.concat(row.nodes().stream(), row.move().map(Row.Move::to).stream())
+                .map(ReplicaId::of)
+                .collect(Collectors.toSet());
     }
 
     private void stop(int p, Held as) {
@@ -175,7 +220,10 @@ final class LocalReplicas<C, R> {
         held[p] = as;
         forwarders.get(p).clear();
         tasks.stopped(replica.handle());
-        errands.run(new Subject(p), host.starter().stop(replica), stopped -> errands.rest(new Subject(p), SETTLING));
+        errands.run(
+                new Subject(p),
+                host.starter().stop(replica),
+                stopped -> errands.rest(new Subject(p), SETTLING));
     }
 
     private void delete(int p) {

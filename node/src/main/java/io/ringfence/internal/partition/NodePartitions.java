@@ -1,42 +1,42 @@
 package io.ringfence.internal.partition;
 
-import akka.actor.typed.javadsl.Adapter;
-import io.ringfence.api.internal.client.ClientRequest;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import akka.actor.CoordinatedShutdown;
-import io.ringfence.api.internal.DaemonThreads;
-import io.ringfence.api.internal.client.Deadline;
-import java.time.Duration;
-import io.ringfence.protocol.EntryId;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.function.Function;
+import akka.actor.typed.javadsl.Adapter;
 import io.ringfence.GroupHandle;
-import io.ringfence.protocol.message.HeapReading;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.ringfence.protocol.MemberChange;
-import io.ringfence.internal.metrics.MeterFactory;
-import io.ringfence.internal.config.NodeHeap;
-import io.ringfence.api.NotDone;
-import java.util.Optional;
-import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.client.PartitionRouter;
-import io.ringfence.protocol.partition.Placement;
-import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.Readiness;
 import io.ringfence.Registration;
+import io.ringfence.api.NotDone;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.DaemonThreads;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.metrics.MeterFactory;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.api.internal.client.Requester;
-import io.ringfence.internal.config.Rosters;
+import io.ringfence.protocol.message.HeapReading;
+import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.Row;
-import java.util.concurrent.ScheduledExecutorService;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The partitions of one group on one actor system. A thread of its own compares the placement table
@@ -46,7 +46,8 @@ public final class NodePartitions<C, R> {
     private static final Logger LOG = LoggerFactory.getLogger(NodePartitions.class);
     private static final Duration ROUND = Duration.ofMillis(200);
     private static final Duration REPORT = Duration.ofSeconds(1);
-    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+    private static final Executor AFTER_A_PAUSE =
+            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
     private final PartitionHost<C, R> host;
     private final PartitionRouter<C, R> router;
@@ -65,10 +66,18 @@ public final class NodePartitions<C, R> {
     /** Starts the thread, which ends with the actor system. */
     public NodePartitions(PartitionHost<C, R> host) {
         String role = roleOf(host.group());
-        ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(work -> DaemonThreads.named("ringfence-partitions-" + host.group(), work));
+        ScheduledExecutorService thread =
+                Executors.newSingleThreadScheduledExecutor(
+                        work -> DaemonThreads.named("ringfence-partitions-" + host.group(), work));
         Adapter.toClassic(host.system()).registerOnTermination(thread::shutdownNow);
         this.host = host;
-        this.router = new PartitionRouter<>(host.system(), host.group(), host.machine().codec(), host.machine()::key, host.table().shared().settings().leader().commandBytesMax());
+        this.router =
+                new PartitionRouter<>(
+                        host.system(),
+                        host.group(),
+                        host.machine().codec(),
+                        host.machine()::key,
+                        host.table().shared().settings().leader().commandBytesMax());
         this.table = new TableClient(host.table());
         this.presence = new Presence(host.system(), role);
         this.reports = new Reports(host.system(), host.group(), role, host.here());
@@ -78,7 +87,9 @@ public final class NodePartitions<C, R> {
         this.duties = new LeaderDuties(host, table, presence, errands);
         PlannerActor.start(host.system(), host.group(), table, presence, this::view);
         registerGauges(host.meters());
-        var unused = thread.scheduleWithFixedDelay(this::guardedRound, 0, ROUND.toMillis(), TimeUnit.MILLISECONDS);
+        var unused =
+                thread.scheduleWithFixedDelay(
+                        this::guardedRound, 0, ROUND.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** The cluster role of the nodes that run that partitioned group. */
@@ -87,10 +98,22 @@ public final class NodePartitions<C, R> {
     }
 
     private void registerGauges(MeterFactory meters) {
-        meters.gauge("ringfence.partitions", "Partitions in the placement table.", () -> table.newest().rows().size());
-        meters.gauge("ringfence.partitions.leaderless", "Partitions without a leader that serves.", () -> view().leaderless());
-        meters.gauge("ringfence.partitions.degraded", "Partitions with a voter that is down or behind.", () -> view().degraded());
-        meters.gauge("ringfence.partitions.moves", "Replicas that are being moved.", () -> view().moves());
+        meters.gauge(
+                "ringfence.partitions",
+                "Partitions in the placement table.",
+                () -> table.newest().rows().size());
+        meters.gauge(
+                "ringfence.partitions.leaderless",
+                "Partitions without a leader that serves.",
+                () -> view().leaderless());
+        meters.gauge(
+                "ringfence.partitions.degraded",
+                "Partitions with a voter that is down or behind.",
+                () -> view().degraded());
+        meters.gauge(
+                "ringfence.partitions.moves",
+                "Replicas that are being moved.",
+                () -> view().moves());
     }
 
     /** The same error may persist for hours, so only changes are logged. */
@@ -100,7 +123,8 @@ public final class NodePartitions<C, R> {
             round();
             lastFailure = "";
         } catch (RuntimeException e) {
-            if (!e.toString().equals(lastFailure)) LOG.warn("the partitions of {} cannot be checked now", host.group(), e);
+            if (!e.toString().equals(lastFailure))
+                LOG.warn("the partitions of {} cannot be checked now", host.group(), e);
             lastFailure = e.toString();
         }
     }
@@ -114,7 +138,10 @@ public final class NodePartitions<C, R> {
         if (!admission.admits(placement)) return;
         gate.follow(placement.pause());
         if (gate.isOverdue() && errands.isFree(gate)) {
-            errands.run(gate, table.submit(new PlacementChange.Resume(placement.pause()), TableClient.TIMEOUT));
+            errands.run(
+                    gate,
+                    table.submit(
+                            new PlacementChange.Resume(placement.pause()), TableClient.TIMEOUT));
         }
         reports.follow(placement.nodes().keySet());
         replicas.reconcile(placement);
@@ -126,12 +153,20 @@ public final class NodePartitions<C, R> {
     private void report() {
         List<NodeReport.Replica> all = replicas.report();
         long quietAt = gate.quietAt();
-        List<Object> roles = List.of(quietAt, all.stream().map(r -> List.of(r.partition(), r.role(), r.ready(), r.epoch())).toList());
+        List<Object> roles =
+                List.of(
+                        quietAt,
+                        all.stream()
+                                .map(r -> List.of(r.partition(), r.role(), r.ready(), r.epoch()))
+                                .toList());
         boolean urgent = !roles.equals(reported);
         if (!urgent && !reportAt.isOver()) return;
         HeapReading heap = NodeHeap.of(host.system()).reading();
         long limit = heap.fullBytes() > 0 ? heap.fullBytes() : heap.maxBytes();
-        reports.publish(new NodeReport(host.url().get(), heap.liveBytes(), limit - heap.liveBytes(), quietAt, all), urgent);
+        reports.publish(
+                new NodeReport(
+                        host.url().get(), heap.liveBytes(), limit - heap.liveBytes(), quietAt, all),
+                urgent);
         reported = roles;
         reportAt = Deadline.after(REPORT);
     }
@@ -157,12 +192,21 @@ public final class NodePartitions<C, R> {
     /** Ready when every replica that votes on this node is. */
     public Readiness readiness() {
         List<Row> rows = table.newest().rows();
-        if (rows.isEmpty()) return new Readiness(false, "the partitions wait for all initial nodes");
-        List<Integer> own = IntStream.range(0, rows.size()).filter(p -> rows.get(p).nodes().contains(host.here())).boxed().toList();
+        if (rows.isEmpty())
+            return new Readiness(false, "the partitions wait for all initial nodes");
+        List<Integer> own =
+                IntStream.range(0, rows.size())
+                        .filter(p -> rows.get(p).nodes().contains(host.here()))
+                        .boxed()
+                        .toList();
         List<String> behind = own.stream().filter(p -> !isReady(p)).map(host::nameOf).toList();
         return behind.isEmpty()
-                ? new Readiness(true, "all " + own.size() + " replicas of partitions here are ready")
-                : new Readiness(false, "these partitions have no leader, or their replicas here are not ready: " + String.join(", ", behind));
+                ? new Readiness(
+                        true, "all " + own.size() + " replicas of partitions here are ready")
+                : new Readiness(
+                        false,
+                        "these partitions have no leader, or their replicas here are not ready: "
+                                + String.join(", ", behind));
     }
 
     private boolean isReady(int partition) {
@@ -171,47 +215,91 @@ public final class NodePartitions<C, R> {
     }
 
     /** Starts or cancels the draining of a node. {@code Done} does not wait for the moves. */
-    public CompletionStage<Outcome<Placement>> drain(String node, boolean draining, Duration within) {
+    public CompletionStage<Outcome<Placement>> drain(
+            String node, boolean draining, Duration within) {
         return table.submit(new PlacementChange.Drain(node, draining), within);
     }
 
     /** Rejects a change of the table's members that would stop a node with replicas. */
     public CompletionStage<Optional<Rejection>> whyNot(MemberChange change, Duration within) {
-        Set<ReplicaId> leaving = change instanceof MemberChange.Remove c ? c.replicas() : change instanceof MemberChange.Replace c ? Set.of(c.voter()) : Set.of();
+        Set<ReplicaId> leaving =
+                change instanceof MemberChange.Remove c
+                        ? c.replicas()
+                        : change instanceof MemberChange.Replace c ? Set.of(c.voter()) : Set.of();
         if (leaving.isEmpty()) return CompletableFuture.completedFuture(Optional.empty());
-        return table.read(within).thenApply(read -> {
-            if (read instanceof Outcome.Rejected<Placement> rejected) return Optional.of(rejected.rejection());
-            return leaving.stream().flatMap(node -> read.orElseThrow().whyNeeded(node.name()).stream()).findFirst().<Rejection>map(why -> new Rejection.Failed(why));
-        });
+        return table.read(within)
+                .thenApply(
+                        read -> {
+                            if (read instanceof Outcome.Rejected<Placement> rejected)
+                                return Optional.of(rejected.rejection());
+                            return leaving.stream()
+                                    .flatMap(
+                                            node ->
+                                                    read
+                                                            .orElseThrow()
+                                                            .whyNeeded(node.name())
+                                                            .stream())
+                                    .findFirst()
+                                    .<Rejection>map(why -> new Rejection.Failed(why));
+                        });
     }
 
     /**
-     * Makes all partitions take a snapshot while no message is in flight, and returns their entries.
-     * A node that is cut off may still deliver, so the caller has to check the {@link MessageCut}.
+     * Makes all partitions take a snapshot while no message is in flight, and returns their
+     * entries. A node that is cut off may still deliver, so the caller has to check the {@link
+     * MessageCut}.
      */
     public CompletionStage<Outcome<List<EntryId>>> snapshotAll(Duration within) {
-        Deadline end = Deadline.after(within.compareTo(MessageGate.PAUSE_MAX) < 0 ? within : MessageGate.PAUSE_MAX);
-        return table.submit(new PlacementChange.Pause(), end.left()).thenCompose(paused -> {
-            if (!(paused instanceof Outcome.Done<Placement> done)) return CompletableFuture.completedFuture(Requester.notDone(paused));
-            long pause = done.result().pause();
-            return markWhenQuiet(pause, end).thenCompose(marked -> table.submit(new PlacementChange.Resume(pause), TableClient.TIMEOUT).thenApply(resumed -> marked));
-        });
+        Deadline end =
+                Deadline.after(
+                        within.compareTo(MessageGate.PAUSE_MAX) < 0
+                                ? within
+                                : MessageGate.PAUSE_MAX);
+        return table.submit(new PlacementChange.Pause(), end.left())
+                .thenCompose(
+                        paused -> {
+                            if (!(paused instanceof Outcome.Done<Placement> done))
+                                return CompletableFuture.completedFuture(Requester.notDone(paused));
+                            long pause = done.result().pause();
+                            return markWhenQuiet(pause, end)
+                                    .thenCompose(
+                                            marked ->
+                                                    table.submit(
+                                                                    new PlacementChange.Resume(
+                                                                            pause),
+                                                                    TableClient.TIMEOUT)
+                                                            .thenApply(resumed -> marked));
+                        });
     }
 
     private CompletionStage<Outcome<List<EntryId>>> markWhenQuiet(long pause, Deadline end) {
         if (view().isQuiet(pause)) {
-            return PartitionRouter.all(host.count(), p -> router.partition(p).requester().requestRaw(ClientRequest.Kind.MARK, end.left())).thenApply(this::entries);
+            return PartitionRouter.all(
+                            host.count(),
+                            p ->
+                                    router.partition(p)
+                                            .requester()
+                                            .requestRaw(ClientRequest.Kind.MARK, end.left()))
+                    .thenApply(this::entries);
         }
         if (end.isOver() || table.newest().pause() != pause) {
-            return Requester.rejected(new Rejection.NotServing("not all nodes have paused their messages in time, or another backup is running"));
+            return Requester.rejected(
+                    new Rejection.NotServing(
+                            "not all nodes have paused their messages in time, or another backup is"
+                                    + " running"));
         }
-        return CompletableFuture.runAsync(() -> {}, AFTER_A_PAUSE).thenCompose(waited -> markWhenQuiet(pause, end));
+        return CompletableFuture.runAsync(() -> {}, AFTER_A_PAUSE)
+                .thenCompose(waited -> markWhenQuiet(pause, end));
     }
 
     private Outcome<List<EntryId>> entries(List<Outcome<EntryId>> marks) {
         for (int p = 0; p < marks.size(); p++) {
             if (marks.get(p) instanceof Outcome.Done<EntryId>) continue;
-            return new Outcome.Rejected<>(new Rejection.NotServing(host.nameOf(p) + " took no snapshot: " + new NotDone(marks.get(p)).getMessage()));
+            return new Outcome.Rejected<>(
+                    new Rejection.NotServing(
+                            host.nameOf(p)
+                                    + " took no snapshot: "
+                                    + new NotDone(marks.get(p)).getMessage()));
         }
         return new Outcome.Done<>(marks.stream().map(Outcome::orElseThrow).toList(), EntryId.ZERO);
     }

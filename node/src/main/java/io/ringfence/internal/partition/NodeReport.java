@@ -1,17 +1,17 @@
 package io.ringfence.internal.partition;
 
-import io.ringfence.protocol.effects.Envelope;
-import io.ringfence.internal.context.GroupContext;
-import java.util.List;
-import java.util.Optional;
-import io.ringfence.outbox.OutboxStatus;
-import io.ringfence.internal.context.PublishedState;
 import io.ringfence.ReplicaRole;
-import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.ReplicaStatusMapper;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.replica.ReplicaState;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * What a node says about itself. Reports may be stale, so no data is deleted on their word.
@@ -21,7 +21,8 @@ import io.ringfence.protocol.log.Snapshot;
  * @param freeBytes that its heap takes before the node is full
  * @param quietAt the pause for which the node delivers no messages; 0 if it delivers
  */
-public record NodeReport(String url, long liveBytes, long freeBytes, long quietAt, List<Replica> replicas) {
+public record NodeReport(
+        String url, long liveBytes, long freeBytes, long quietAt, List<Replica> replicas) {
     /** The role of a replica that has stopped, and is about to be deleted. */
     public static final String DELETING = "deleting";
 
@@ -40,7 +41,14 @@ public record NodeReport(String url, long liveBytes, long freeBytes, long quietA
      * @param receivedPercent of the snapshot that it is fetching; -1 without one
      * @param backlog empty unless the leader is on this node
      */
-    public record Replica(int partition, String role, boolean ready, long epoch, long bytes, int receivedPercent, Backlog backlog) {
+    public record Replica(
+            int partition,
+            String role,
+            boolean ready,
+            long epoch,
+            long bytes,
+            int receivedPercent,
+            Backlog backlog) {
         private static final long LAG_MAX = 1_000;
 
         static Replica deleting(int partition) {
@@ -50,25 +58,38 @@ public record NodeReport(String url, long liveBytes, long freeBytes, long quietA
         static Replica of(int partition, GroupContext shared) {
             PublishedState published = shared.published();
             PublishedState.View view = published.replica().orElse(null);
-            if (view == null) return new Replica(partition, "starting", false, 0, 0, -1, Backlog.NONE);
+            if (view == null)
+                return new Replica(partition, "starting", false, 0, 0, -1, Backlog.NONE);
             ReplicaState state = view.state();
             ReplicaRole role = ReplicaStatusMapper.role(state, view.volatileState(), published);
             Optional<Resync> resync = view.volatileState().resync();
             boolean failed = published.stopped().isPresent();
-            boolean ready = (role == ReplicaRole.LEADER || role == ReplicaRole.FOLLOWER)
-                    && !failed
-                    && resync.isEmpty()
-                    && published.serving() instanceof ServingState.Serving serving
-                    && !serving.isAheadOf(state.log().lastId())
-                    && state.log().lastId().index().minus(view.applied().index()) <= LAG_MAX;
+            boolean ready =
+                    (role == ReplicaRole.LEADER || role == ReplicaRole.FOLLOWER)
+                            && !failed
+                            && resync.isEmpty()
+                            && published.serving() instanceof ServingState.Serving serving
+                            && !serving.isAheadOf(state.log().lastId())
+                            && state.log().lastId().index().minus(view.applied().index())
+                                    <= LAG_MAX;
             return new Replica(
                     partition,
                     failed ? FAILED : role.label(),
                     ready,
                     published.fence().map(fence -> fence.epoch().value()).orElse(0L),
                     state.snapshot().map(Snapshot::bytes).orElse(0L) + state.log().sizeBytes(),
-                    resync.map(r -> (int) (100 * r.storedBytes() / Math.max(1, r.bytes()))).orElse(-1),
-                    published.fence().map(fence -> Backlog.of(shared.decisions().effects().status().outboxes())).orElse(Backlog.NONE));
+                    resync.map(r -> (int) (100 * r.storedBytes() / Math.max(1, r.bytes())))
+                            .orElse(-1),
+                    published
+                            .fence()
+                            .map(
+                                    fence ->
+                                            Backlog.of(
+                                                    shared.decisions()
+                                                            .effects()
+                                                            .status()
+                                                            .outboxes()))
+                            .orElse(Backlog.NONE));
         }
     }
 
@@ -82,12 +103,20 @@ public record NodeReport(String url, long liveBytes, long freeBytes, long quietA
         public static final Backlog NONE = new Backlog(0, 0, 0, List.of());
 
         static Backlog of(List<OutboxStatus> all) {
-            List<OutboxStatus> sent = all.stream().filter(o -> Envelope.isToPartition(o.name())).toList();
+            List<OutboxStatus> sent =
+                    all.stream().filter(o -> Envelope.isToPartition(o.name())).toList();
             return new Backlog(
                     sent.stream().mapToLong(OutboxStatus::events).sum(),
                     sent.stream().mapToLong(OutboxStatus::ageMillis).max().orElse(0),
-                    all.stream().filter(o -> o.name().equals(Envelope.PARKED)).mapToLong(o -> o.events() + o.deadLetters()).sum(),
-                    sent.stream().filter(o -> o.failures() > 0).map(o -> Envelope.receiverOf(o.name())).sorted().toList());
+                    all.stream()
+                            .filter(o -> o.name().equals(Envelope.PARKED))
+                            .mapToLong(o -> o.events() + o.deadLetters())
+                            .sum(),
+                    sent.stream()
+                            .filter(o -> o.failures() > 0)
+                            .map(o -> Envelope.receiverOf(o.name()))
+                            .sorted()
+                            .toList());
         }
     }
 
@@ -97,6 +126,8 @@ public record NodeReport(String url, long liveBytes, long freeBytes, long quietA
 
     /** An estimate of the heap that this node's replica of the partition takes; 0 without one. */
     long heapBytes(int partition) {
-        return replica(partition).map(r -> Math.min(EXPANSION * r.bytes(), liveBytes / replicas.size())).orElse(0L);
+        return replica(partition)
+                .map(r -> Math.min(EXPANSION * r.bytes(), liveBytes / replicas.size()))
+                .orElse(0L);
     }
 }

@@ -1,21 +1,21 @@
 package io.ringfence.internal.partition;
 
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;
-import io.ringfence.api.internal.client.Deadline;
-import java.time.Duration;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
-import io.ringfence.api.Outcome;
-import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.PendingEffects;
-import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Sent;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Retries the received commands that the state machine has rejected, one at a time and in order. A
@@ -59,30 +59,41 @@ final class ParkedMessages {
     }
 
     private void warn(OutboxQueue parked) {
-        LOG.warn("{} has parked messages that its state machine rejects: {}. The first: {}",
-                run.replica.shared().group(), parked.deadLetters().size(),
+        LOG.warn(
+                "{} has parked messages that its state machine rejects: {}. The first: {}",
+                run.replica.shared().group(),
+                parked.deadLetters().size(),
                 parked.deadLetters().iterator().next().cause().error().replaceAll("\\R", " "));
     }
 
     /** A message that an operator has retried waits in the outbox, and is a dead letter again. */
     private void attempt(Acknowledgement.Kind kind, OutboxEvent message) {
         busy = true;
-        run.acknowledge(Acknowledgement.of(kind, Envelope.PARKED, message.id()), Optional.of(message.event()), outcome -> {
-            if (kind == Acknowledgement.Kind.ONE
-                    && outcome instanceof Outcome.Rejected<Payload> rejected
-                    && rejected.rejection() instanceof Rejection.Failed failed) {
-                Acknowledgement dead = Acknowledgement.dead(Envelope.PARKED, message.id(), Sent.cause(failed.message()));
-                run.acknowledge(dead, Optional.empty(), this::onOutcome);
-            } else {
-                onOutcome(outcome);
-            }
-        });
+        run.acknowledge(
+                Acknowledgement.of(kind, Envelope.PARKED, message.id()),
+                Optional.of(message.event()),
+                outcome -> {
+                    if (kind == Acknowledgement.Kind.ONE
+                            && outcome instanceof Outcome.Rejected<Payload> rejected
+                            && rejected.rejection() instanceof Rejection.Failed failed) {
+                        Acknowledgement dead =
+                                Acknowledgement.dead(
+                                        Envelope.PARKED,
+                                        message.id(),
+                                        Sent.cause(failed.message()));
+                        run.acknowledge(dead, Optional.empty(), this::onOutcome);
+                    } else {
+                        onOutcome(outcome);
+                    }
+                });
     }
 
     private void onOutcome(Outcome<Payload> outcome) {
         busy = false;
-        boolean decided = outcome instanceof Outcome.Done<Payload>
-                || (outcome instanceof Outcome.Rejected<Payload> rejected && rejected.rejection() instanceof Rejection.Failed);
+        boolean decided =
+                outcome instanceof Outcome.Done<Payload>
+                        || (outcome instanceof Outcome.Rejected<Payload> rejected
+                                && rejected.rejection() instanceof Rejection.Failed);
         if (!decided) next = Deadline.after(PAUSE_FIRST);
     }
 }

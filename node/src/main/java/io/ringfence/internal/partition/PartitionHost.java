@@ -3,12 +3,12 @@ package io.ringfence.internal.partition;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import io.ringfence.api.internal.EventSourcedMachine;
-import java.util.List;
-import io.ringfence.internal.metrics.MeterFactory;
-import java.util.Optional;
-import io.ringfence.persistence.Ownership;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.internal.metrics.MeterFactory;
+import io.ringfence.persistence.Ownership;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**

@@ -1,15 +1,14 @@
 package io.ringfence.internal.partition;
 
-import java.util.List;
-import java.util.stream.Stream;
-
+import io.ringfence.protocol.partition.Placement;
 import java.util.Comparator;
-import java.util.stream.IntStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.ringfence.protocol.partition.Placement;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The partitions as one node sees them.
@@ -20,24 +19,32 @@ import java.util.function.ToLongFunction;
 public record PartitionsView(Placement table, Map<String, NodeReport> reports, Set<String> up) {
     /** The replica on a node that is reachable. */
     public Optional<NodeReport.Replica> replica(String node, int partition) {
-        return Optional.ofNullable(reports.get(node)).filter(report -> up.contains(node)).flatMap(report -> report.replica(partition));
+        return Optional.ofNullable(reports.get(node))
+                .filter(report -> up.contains(node))
+                .flatMap(report -> report.replica(partition));
     }
 
     /** The node whose leader serves in the highest epoch. */
     public Optional<String> leader(int partition) {
-        ToLongFunction<String> epoch = node -> replica(node, partition).map(NodeReport.Replica::epoch).orElse(0L);
-        return up.stream().filter(node -> epoch.applyAsLong(node) > 0).max(Comparator.comparingLong(epoch));
+        ToLongFunction<String> epoch =
+                node -> replica(node, partition).map(NodeReport.Replica::epoch).orElse(0L);
+        return up.stream()
+                .filter(node -> epoch.applyAsLong(node) > 0)
+                .max(Comparator.comparingLong(epoch));
     }
 
     /** The node's server for operators, without a trailing slash. */
     public Optional<String> url(String node) {
-        return Optional.ofNullable(reports.get(node)).map(report -> report.url().replaceFirst("/$", "")).filter(url -> !url.isEmpty());
+        return Optional.ofNullable(reports.get(node))
+                .map(report -> report.url().replaceFirst("/$", ""))
+                .filter(url -> !url.isEmpty());
     }
 
     /** The servers of the partition's voters that are reachable, that of its leader first. */
     public List<String> urls(int partition) {
         if (table.rows().isEmpty()) return List.of();
-        return Stream.concat(leader(partition).stream(), table.rows().get(partition).nodes().stream())
+        return Stream.concat(
+                        leader(partition).stream(), table.rows().get(partition).nodes().stream())
                 .distinct()
                 .filter(node -> replica(node, partition).isPresent())
                 .flatMap(node -> url(node).stream())
@@ -45,7 +52,10 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
     }
 
     public NodeReport.Backlog backlog(int partition) {
-        return leader(partition).flatMap(node -> replica(node, partition)).map(NodeReport.Replica::backlog).orElse(NodeReport.Backlog.NONE);
+        return leader(partition)
+                .flatMap(node -> replica(node, partition))
+                .map(NodeReport.Replica::backlog)
+                .orElse(NodeReport.Backlog.NONE);
     }
 
     boolean isReady(String node, int partition) {
@@ -54,7 +64,10 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
 
     /** The voters of the partition that are not ready. */
     public int missing(int partition) {
-        return (int) table.rows().get(partition).nodes().stream().filter(node -> !isReady(node, partition)).count();
+        return (int)
+                table.rows().get(partition).nodes().stream()
+                        .filter(node -> !isReady(node, partition))
+                        .count();
     }
 
     public IntStream partitions() {
@@ -76,16 +89,28 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
 
     /** How many more nodes may fail, whichever they are, while all partitions serve. */
     public int tolerated() {
-        return Math.max(0, partitions().map(p -> (table.rows().get(p).nodes().size() - 1) / 2 - missing(p)).min().orElse(0));
+        return Math.max(
+                0,
+                partitions()
+                        .map(p -> (table.rows().get(p).nodes().size() - 1) / 2 - missing(p))
+                        .min()
+                        .orElse(0));
     }
 
     /** The replicas that the table gives the node, or that the node has not deleted yet. */
     public int left(String node) {
-        return (int) partitions().filter(p -> table.rows().get(p).involves(node) || replica(node, p).isPresent()).count();
+        return (int)
+                partitions()
+                        .filter(
+                                p ->
+                                        table.rows().get(p).involves(node)
+                                                || replica(node, p).isPresent())
+                        .count();
     }
 
     boolean hasRoom(String node, int partition) {
-        long needed = reports.values().stream().mapToLong(r -> r.heapBytes(partition)).max().orElse(0);
+        long needed =
+                reports.values().stream().mapToLong(r -> r.heapBytes(partition)).max().orElse(0);
         return reports.containsKey(node) && reports.get(node).freeBytes() > needed;
     }
 
@@ -94,11 +119,18 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
         if (reports.containsKey(node) && reports.get(node).freeBytes() <= 0) return true;
         return partitions()
                 .filter(p -> !table.rows().get(p).nodes().contains(node))
-                .anyMatch(p -> replica(node, p).filter(r -> r.role().equals(NodeReport.FAILED)).isPresent());
+                .anyMatch(
+                        p ->
+                                replica(node, p)
+                                        .filter(r -> r.role().equals(NodeReport.FAILED))
+                                        .isPresent());
     }
 
     /** Whether all reachable nodes have stopped delivering messages for that pause. */
     boolean isQuiet(long pause) {
-        return table.nodes().keySet().stream().filter(up::contains).allMatch(node -> reports.containsKey(node) && reports.get(node).quietAt() == pause);
+        return table.nodes().keySet().stream()
+                .filter(up::contains)
+                .allMatch(
+                        node -> reports.containsKey(node) && reports.get(node).quietAt() == pause);
     }
 }

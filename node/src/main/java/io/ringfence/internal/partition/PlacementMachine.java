@@ -5,14 +5,16 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.JsonCodec;
-import java.util.Optional;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
+import java.util.Optional;
 
 /** The state machine of the placement table. Its events are whole tables, which are small. */
-public record PlacementMachine() implements EventSourced<Placement, PlacementMachine.Request, Placement, PlacementMachine.Reply> {
+public record PlacementMachine()
+        implements EventSourced<
+                Placement, PlacementMachine.Request, Placement, PlacementMachine.Reply> {
     /** Without a change, it is {@link Partition#COUNT_QUERY}. */
     public record Request(Optional<PlacementChange> change) {}
 
@@ -52,27 +54,35 @@ public record PlacementMachine() implements EventSourced<Placement, PlacementMac
     private record Wire(Codec<Request, Reply> json) implements Codec<Request, Reply> {
         @Override
         public byte[] encodeCommand(Request request) {
-            return request.change().isEmpty() ? Partition.COUNT_QUERY.toByteArray() : json.encodeCommand(request);
+            return request.change().isEmpty()
+                    ? Partition.COUNT_QUERY.toByteArray()
+                    : json.encodeCommand(request);
         }
 
         @Override
         public Request decodeCommand(byte[] bytes) {
-            if (Partition.COUNT_QUERY.equals(Payload.wrap(bytes))) return new Request(Optional.empty());
+            if (Partition.COUNT_QUERY.equals(Payload.wrap(bytes)))
+                return new Request(Optional.empty());
             try {
                 return json.decodeCommand(bytes);
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("this group has partitions: use a PartitionedClient", e);
+                throw new IllegalArgumentException(
+                        "this group has partitions: use a PartitionedClient", e);
             }
         }
 
         @Override
         public byte[] encodeReply(Reply reply) {
-            return reply.table().isEmpty() ? new byte[] {(byte) reply.partitions()} : json.encodeReply(reply);
+            return reply.table().isEmpty()
+                    ? new byte[] {(byte) reply.partitions()}
+                    : json.encodeReply(reply);
         }
 
         @Override
         public Reply decodeReply(byte[] bytes) {
-            return bytes.length == 1 ? new Reply(bytes[0], Optional.empty()) : json.decodeReply(bytes);
+            return bytes.length == 1
+                    ? new Reply(bytes[0], Optional.empty())
+                    : json.decodeReply(bytes);
         }
     }
 }

@@ -1,27 +1,27 @@
 package io.ringfence.internal.partition;
 
-import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.ActorSystem;
-import io.ringfence.api.internal.client.Actors;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.ClusterSingleton;
-import java.util.stream.Collectors;
-import io.ringfence.api.internal.client.Deadline;
-import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
+import akka.cluster.typed.SingletonActor;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.client.Actors;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.Planner;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
-import akka.cluster.typed.SingletonActor;
-import io.ringfence.internal.compat.SingletonPlaceholder;
-import akka.actor.typed.SupervisorStrategy;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cluster singleton that runs the {@link Planner}. It only submits changes to the table, which
@@ -47,22 +47,37 @@ final class PlannerActor {
     private Deadline planned = Deadline.after(Duration.ZERO);
     private boolean submitting;
 
-    private PlannerActor(String group, TableClient table, Presence presence, Supplier<PartitionsView> view) {
+    private PlannerActor(
+            String group, TableClient table, Presence presence, Supplier<PartitionsView> view) {
         this.group = group;
         this.table = table;
         this.presence = presence;
         this.view = view;
     }
 
-    static void start(ActorSystem<?> system, String group, TableClient table, Presence presence, Supplier<PartitionsView> view) {
-        Behavior<Message> behavior = Actors.withTimers((context, timers) -> {
-            timers.startTimerWithFixedDelay(Message.TICK, INTERVAL);
-            PlannerActor planner = new PlannerActor(group, table, presence, view);
-            return Behaviors.receiveMessage(message -> planner.on(context, message));
-        });
-        ClusterSingleton.get(system).init(
-                SingletonActor.of(Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()), "ringfence.planner-" + group)
-                        .withSettings(SingletonPlaceholder.harmlessTwice(system).withRole(NodePartitions.roleOf(group))));
+    static void start(
+            ActorSystem<?> system,
+            String group,
+            TableClient table,
+            Presence presence,
+            Supplier<PartitionsView> view) {
+        Behavior<Message> behavior =
+                Actors.withTimers(
+                        (context, timers) -> {
+                            timers.startTimerWithFixedDelay(Message.TICK, INTERVAL);
+                            PlannerActor planner = new PlannerActor(group, table, presence, view);
+                            return Behaviors.receiveMessage(
+                                    message -> planner.on(context, message));
+                        });
+        ClusterSingleton.get(system)
+                .init(
+                        SingletonActor.of(
+                                        Behaviors.supervise(behavior)
+                                                .onFailure(SupervisorStrategy.restart()),
+                                        "ringfence.planner-" + group)
+                                .withSettings(
+                                        SingletonPlaceholder.harmlessTwice(system)
+                                                .withRole(NodePartitions.roleOf(group))));
     }
 
     private Behavior<Message> on(ActorContext<Message> context, Message message) {
@@ -72,22 +87,36 @@ final class PlannerActor {
         PartitionsView now = view.get();
         plannedRevision = now.table().revision();
         planned = Deadline.after(REPLAN);
-        Set<String> lost = now.table().nodes().keySet().stream()
-                .filter(node -> presence.isLost(node) || now.cannotReceive(node))
-                .collect(Collectors.toSet());
-        Optional<PlacementChange> next = new Planner(now.table(), now.up(), lost, now::hasRoom).next();
+        Set<String> lost =
+                now.table().nodes().keySet().stream()
+                        .filter(node -> presence.isLost(node) || now.cannotReceive(node))
+                        .collect(Collectors.toSet());
+        Optional<PlacementChange> next =
+                new Planner(now.table(), now.up(), lost, now::hasRoom).next();
         submitting = next.isPresent();
-        next.ifPresent(change -> context.pipeToSelf(
-                table.submit(change, TableClient.TIMEOUT).thenAccept(outcome -> log(change, outcome)), (done, failure) -> Message.SUBMITTED));
+        next.ifPresent(
+                change ->
+                        context.pipeToSelf(
+                                table.submit(change, TableClient.TIMEOUT)
+                                        .thenAccept(outcome -> log(change, outcome)),
+                                (done, failure) -> Message.SUBMITTED));
         return Behaviors.same();
     }
 
     private void log(PlacementChange change, Outcome<Placement> outcome) {
         if (!(outcome instanceof Outcome.Done<Placement>)) return;
         if (change instanceof PlacementChange.StartMove c) {
-            LOG.info("moving {} from {} to {}", Partition.name(group, c.partition()), c.move().from(), c.move().to());
+            LOG.info(
+                    "moving {} from {} to {}",
+                    Partition.name(group, c.partition()),
+                    c.move().from(),
+                    c.move().to());
         } else if (change instanceof PlacementChange.Withdraw c) {
-            LOG.warn("the move of {} to {} is withdrawn, because that node is down or full, or its replica has failed", Partition.name(group, c.partition()), c.move().to());
+            LOG.warn(
+                    "the move of {} to {} is withdrawn, because that node is down or full, or its"
+                            + " replica has failed",
+                    Partition.name(group, c.partition()),
+                    c.move().to());
         }
     }
 }

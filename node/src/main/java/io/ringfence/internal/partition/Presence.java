@@ -1,21 +1,21 @@
 package io.ringfence.internal.partition;
 
 import akka.actor.typed.ActorSystem;
-import java.util.concurrent.ConcurrentHashMap;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.UniqueAddress;
+import akka.cluster.typed.Cluster;
+import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.internal.membership.ReachabilityState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import akka.cluster.MemberStatus;
-import io.ringfence.internal.membership.ReachabilityState;
-import io.ringfence.RingfenceConfig;
 import java.util.Set;
-import akka.cluster.UniqueAddress;
+import java.util.concurrent.ConcurrentHashMap;
 
-import akka.cluster.ClusterEvent.CurrentClusterState;
-import akka.cluster.Member;
-import akka.cluster.typed.Cluster;
 /** Which nodes of a partitioned group are reachable, and since when. Has one writer. */
 final class Presence {
     /** A node that has just started is busy with its replicas. */
@@ -25,7 +25,8 @@ final class Presence {
     private static final Duration STEADY = Duration.ofSeconds(10);
 
     private static final Duration LOST = Duration.ofSeconds(30);
-    private static final Set<MemberStatus> STAYING = Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
+    private static final Set<MemberStatus> STAYING =
+            Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
 
     private final ActorSystem<?> system;
     private final String role;
@@ -47,7 +48,8 @@ final class Presence {
             if (!isUp(member, state)) continue;
             String node = RingfenceConfig.replicaOf(member.getRoles()).orElseThrow().name();
             now.add(node);
-            boolean resumed = member.uniqueAddress().equals(processes.put(node, member.uniqueAddress()));
+            boolean resumed =
+                    member.uniqueAddress().equals(processes.put(node, member.uniqueAddress()));
             if (!up.contains(node)) unsteady.put(node, Deadline.after(resumed ? STEADY : NEW));
         }
         if (!now.containsAll(up)) calm = Deadline.after(STEADY);
@@ -69,7 +71,8 @@ final class Presence {
 
     /** Whether the node has been missed for long. Thread-safe. */
     boolean isLost(String node) {
-        return !up.contains(node) && missed.computeIfAbsent(node, n -> Deadline.after(LOST)).isOver();
+        return !up.contains(node)
+                && missed.computeIfAbsent(node, n -> Deadline.after(LOST)).isOver();
     }
 
     boolean isSteady(String node) {

@@ -1,16 +1,17 @@
 package io.ringfence.internal.partition;
 
-import java.util.function.Function;
 import io.ringfence.GroupHandle;
+import io.ringfence.Registration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import io.ringfence.Registration;
+import java.util.function.Function;
 
 /** The outbox handlers that each replica of a node gets while it runs. Thread-safe. */
 final class ReplicaTasks<C, R> {
-    private final Map<Object, Function<GroupHandle<C, R>, Registration>> tasks = new LinkedHashMap<>();
+    private final Map<Object, Function<GroupHandle<C, R>, Registration>> tasks =
+            new LinkedHashMap<>();
     private final Map<GroupHandle<C, R>, Map<Object, Registration>> replicas = new HashMap<>();
 
     synchronized Registration add(Function<GroupHandle<C, R>, Registration> registering) {

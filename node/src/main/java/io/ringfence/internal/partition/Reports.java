@@ -1,30 +1,30 @@
 package io.ringfence.internal.partition;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.Behaviors;
-import java.util.concurrent.ConcurrentHashMap;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import java.time.Duration;
 import akka.actor.ExtendedActorSystem;
-import java.util.HashSet;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import java.util.Map;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.Set;
-
-import scala.concurrent.duration.FiniteDuration;
-import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
-import akka.cluster.typed.Cluster;
-import akka.cluster.ddata.SelfUniqueAddress;
-import akka.cluster.ddata.ReplicatorSettings;
-import akka.cluster.ddata.Replicator;
-import akka.cluster.ddata.LWWRegisterKey;
-import akka.cluster.ddata.LWWRegister;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ddata.Key;
+import akka.cluster.ddata.LWWRegister;
+import akka.cluster.ddata.LWWRegisterKey;
+import akka.cluster.ddata.Replicator;
+import akka.cluster.ddata.ReplicatorSettings;
+import akka.cluster.ddata.SelfUniqueAddress;
+import akka.cluster.typed.Cluster;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import scala.concurrent.duration.FiniteDuration;
+
 /** The reports of all nodes, in Akka Distributed Data. Each node writes one register. */
 final class Reports {
     private static final Duration GOSSIP = Duration.ofMillis(500);
@@ -32,7 +32,8 @@ final class Reports {
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Another release may report more fields, or fewer. */
-    private static final ObjectMapper JSON = JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+    private static final ObjectMapper JSON =
+            JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
     private final String here;
     private final SelfUniqueAddress self;
@@ -46,16 +47,23 @@ final class Reports {
 
     Reports(ActorSystem<?> system, String group, String role, String here) {
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
-        ReplicatorSettings settings = ReplicatorSettings.apply(classic)
-                .withRole(role)
-                .withDurableKeys(Set.<String>of())
-                .withGossipInterval(FiniteDuration.fromNanos(GOSSIP.toNanos()))
-                .withNotifySubscribersInterval(FiniteDuration.fromNanos(NOTIFY.toNanos()));
+        ReplicatorSettings settings =
+                ReplicatorSettings.apply(classic)
+                        .withRole(role)
+                        .withDurableKeys(Set.<String>of())
+                        .withGossipInterval(FiniteDuration.fromNanos(GOSSIP.toNanos()))
+                        .withNotifySubscribersInterval(FiniteDuration.fromNanos(NOTIFY.toNanos()));
         this.here = here;
         this.self = new SelfUniqueAddress(Cluster.get(system).selfMember().uniqueAddress());
-        this.replicator = classic.systemActorOf(Replicator.props(settings), "ringfence.replicator-" + group);
-        this.listener = Adapter.toClassic(system.systemActorOf(
-                Behaviors.supervise(Behaviors.receiveMessage(this::onMessage)).onFailure(SupervisorStrategy.resume()), "ringfence.reports-" + group, Props.empty()));
+        this.replicator =
+                classic.systemActorOf(Replicator.props(settings), "ringfence.replicator-" + group);
+        this.listener =
+                Adapter.toClassic(
+                        system.systemActorOf(
+                                Behaviors.supervise(Behaviors.receiveMessage(this::onMessage))
+                                        .onFailure(SupervisorStrategy.resume()),
+                                "ringfence.reports-" + group,
+                                Props.empty()));
     }
 
     /** A write that has timed out needs no reaction, because gossip spreads it. */
@@ -71,7 +79,8 @@ final class Reports {
     /** Receives the reports of those nodes from now on. For one thread. */
     void follow(Set<String> nodes) {
         for (String node : nodes) {
-            if (subscribed.add(node)) replicator.tell(new Replicator.Subscribe<>(key(node), listener), listener);
+            if (subscribed.add(node))
+                replicator.tell(new Replicator.Subscribe<>(key(node), listener), listener);
         }
     }
 
@@ -82,8 +91,15 @@ final class Reports {
         all.put(here, own);
         String text = JSON.valueToTree(own).toString();
         if (text.equals(stored)) return;
-        Replicator.WriteConsistency reach = urgent ? new Replicator.WriteAll(WRITE_TIMEOUT) : Replicator.writeLocal();
-        replicator.tell(new Replicator.Update<>(key(here), LWWRegister.create(self, text), reach, register -> register.withValue(self, text)), listener);
+        Replicator.WriteConsistency reach =
+                urgent ? new Replicator.WriteAll(WRITE_TIMEOUT) : Replicator.writeLocal();
+        replicator.tell(
+                new Replicator.Update<>(
+                        key(here),
+                        LWWRegister.create(self, text),
+                        reach,
+                        register -> register.withValue(self, text)),
+                listener);
     }
 
     private static Key<LWWRegister<String>> key(String node) {

@@ -1,16 +1,16 @@
 package io.ringfence.internal.partition;
 
 import io.ringfence.fence.internal.DurableFile;
+import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.postgres.FileOwner;
-import java.nio.file.Files;
-import java.io.IOException;
 import io.ringfence.protocol.partition.Layout;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.Properties;
-import java.io.Reader;
-import io.ringfence.persistence.StartupException;
 import java.util.TreeSet;
 
 /**
@@ -31,7 +31,10 @@ public record RestoreMark(String backup, int partitions, List<String> voters) {
 
     public void write(Path directory, String group) throws IOException {
         Path file = file(directory, group);
-        DurableFile.write(file, "backup=%s\npartitions=%s\nvoters=%s\n".formatted(backup, partitions, String.join(",", voters)));
+        DurableFile.write(
+                file,
+                "backup=%s\npartitions=%s\nvoters=%s\n"
+                        .formatted(backup, partitions, String.join(",", voters)));
         FileOwner.inherit(file);
     }
 
@@ -41,7 +44,11 @@ public record RestoreMark(String backup, int partitions, List<String> voters) {
         Properties mark = new Properties();
         try (Reader reader = Files.newBufferedReader(file)) {
             mark.load(reader);
-            return Optional.of(new RestoreMark(mark.getProperty("backup", ""), Integer.parseInt(mark.getProperty("partitions")), List.of(mark.getProperty("voters", "").split(","))));
+            return Optional.of(
+                    new RestoreMark(
+                            mark.getProperty("backup", ""),
+                            Integer.parseInt(mark.getProperty("partitions")),
+                            List.of(mark.getProperty("voters", "").split(","))));
         } catch (IOException | IllegalArgumentException e) {
             throw new StartupException(file + " cannot be read: " + e, e);
         }
@@ -49,8 +56,13 @@ public record RestoreMark(String backup, int partitions, List<String> voters) {
 
     /** Why a new cluster with that layout cannot start from what was restored. */
     Optional<String> conflictWith(Layout layout) {
-        if (backup.isEmpty()) return Optional.of("its restore did not complete: empty its data directory, and restore again");
-        if (partitions == layout.partitions() && voters.equals(layout.voters())) return Optional.empty();
-        return Optional.of("it was restored with %s partitions on %s, but has %s partitions on %s".formatted(partitions, voters, layout.partitions(), layout.voters()));
+        if (backup.isEmpty())
+            return Optional.of(
+                    "its restore did not complete: empty its data directory, and restore again");
+        if (partitions == layout.partitions() && voters.equals(layout.voters()))
+            return Optional.empty();
+        return Optional.of(
+                "it was restored with %s partitions on %s, but has %s partitions on %s"
+                        .formatted(partitions, voters, layout.partitions(), layout.voters()));
     }
 }

@@ -1,29 +1,29 @@
 package io.ringfence.internal.partition;
 
 import akka.actor.typed.ActorRef;
-import io.ringfence.api.internal.client.ClientRequest;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
-import io.ringfence.protocol.EntryId;
-import io.ringfence.internal.message.GroupActorMessage;
-import io.ringfence.internal.context.GroupContext;
 import io.ringfence.GroupHandle;
-import io.ringfence.protocol.Index;
-import io.ringfence.internal.message.LeadershipTransferMessage;
-import io.ringfence.protocol.MemberChange;
-import io.ringfence.protocol.log.MemberHistory;
-import io.ringfence.protocol.Members;
-import io.ringfence.internal.message.MembersFormat;
-import java.util.Optional;
 import io.ringfence.api.Outcome;
-import io.ringfence.protocol.Payload;
-import io.ringfence.internal.context.PublishedState;
-import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.replica.ReplicaState;
-import io.ringfence.api.internal.client.Requester;
-import io.ringfence.protocol.Roster;
-import java.util.Set;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.PublishedState;
+import io.ringfence.internal.message.GroupActorMessage;
+import io.ringfence.internal.message.LeadershipTransferMessage;
+import io.ringfence.internal.message.MembersFormat;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.MemberChange;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.log.MemberHistory;
+import io.ringfence.protocol.replica.ReplicaState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
@@ -32,7 +32,12 @@ import java.util.function.Supplier;
  * @param actor the parent of its actors
  * @param requester sends requests past the checks of the handle
  */
-public record RunningReplica<C, R>(GroupContext shared, GroupHandle<C, R> handle, ActorRef<GroupActorMessage> actor, GroupActorMessage.Refs refs, Requester<C, R> requester) {
+public record RunningReplica<C, R>(
+        GroupContext shared,
+        GroupHandle<C, R> handle,
+        ActorRef<GroupActorMessage> actor,
+        GroupActorMessage.Refs refs,
+        Requester<C, R> requester) {
     /** Starts and stops the replicas of partitions. */
     public interface Starter {
         /**
@@ -40,7 +45,8 @@ public record RunningReplica<C, R>(GroupContext shared, GroupHandle<C, R> handle
          *
          * @param peers the replicas that the placement table names now
          */
-        <C, R> RunningReplica<C, R> start(StateMachine<?, C, R> machine, Roster roster, Supplier<Set<ReplicaId>> peers);
+        <C, R> RunningReplica<C, R> start(
+                StateMachine<?, C, R> machine, Roster roster, Supplier<Set<ReplicaId>> peers);
 
         /** Completes when all actors have stopped, and the replica's metrics are removed. */
         CompletionStage<?> stop(RunningReplica<?, ?> replica);
@@ -62,11 +68,21 @@ public record RunningReplica<C, R>(GroupContext shared, GroupHandle<C, R> handle
         Index commit = view.get().applied().index();
         if (commit.isBefore(fence.get().index())) return Optional.empty();
         MemberHistory history = state.log().memberHistory();
-        return state.founding().map(group -> new Led(history.members(group, commit), history.members(group), fence.get().epoch().value(), commit.value()));
+        return state.founding()
+                .map(
+                        group ->
+                                new Led(
+                                        history.members(group, commit),
+                                        history.members(group),
+                                        fence.get().epoch().value(),
+                                        commit.value()));
     }
 
     boolean isRecoverySource() {
-        return shared.published().replica().filter(view -> view.state().isRecoverySource()).isPresent();
+        return shared.published()
+                .replica()
+                .filter(view -> view.state().isRecoverySource())
+                .isPresent();
     }
 
     /** Makes the leader on this node look for the nodes of its group again. */

@@ -1,20 +1,21 @@
 package io.ringfence.internal.partition;
 
-import java.util.concurrent.CompletionStage;
 import io.ringfence.api.Consistency;
-import java.time.Duration;
-import io.ringfence.protocol.EntryId;
-import java.util.Optional;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.context.PublishedState;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
-import io.ringfence.internal.context.PublishedState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** Reads and changes the placement table, and keeps the newest that it has seen. Thread-safe. */
 final class TableClient {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static final PlacementMachine.Request READ = new PlacementMachine.Request(Optional.of(new PlacementChange.Read()));
+    private static final PlacementMachine.Request READ =
+            new PlacementMachine.Request(Optional.of(new PlacementChange.Read()));
 
     private final RunningReplica<PlacementMachine.Request, PlacementMachine.Reply> replica;
     private volatile Placement newest = Placement.EMPTY;
@@ -36,12 +37,20 @@ final class TableClient {
 
     /** Reads this node's replica if it has applied more entries. Needs no leader. */
     void refresh() {
-        EntryId applied = replica.shared().published().replica().map(PublishedState.View::applied).orElse(EntryId.ZERO);
+        EntryId applied =
+                replica.shared()
+                        .published()
+                        .replica()
+                        .map(PublishedState.View::applied)
+                        .orElse(EntryId.ZERO);
         if (applied.equals(readAt)) return;
         readAt = applied;
-        seen(replica.handle().query(READ, Consistency.LOCAL, TIMEOUT)).thenAccept(outcome -> {
-            if (!(outcome instanceof Outcome.Done<Placement>)) readAt = EntryId.ZERO;
-        });
+        seen(replica.handle().query(READ, Consistency.LOCAL, TIMEOUT))
+                .thenAccept(
+                        outcome -> {
+                            if (!(outcome instanceof Outcome.Done<Placement>))
+                                readAt = EntryId.ZERO;
+                        });
     }
 
     /** A linearizable read. */
@@ -50,10 +59,12 @@ final class TableClient {
     }
 
     CompletionStage<Outcome<Placement>> submit(PlacementChange change, Duration within) {
-        return seen(replica.handle().submit(new PlacementMachine.Request(Optional.of(change)), within));
+        return seen(
+                replica.handle().submit(new PlacementMachine.Request(Optional.of(change)), within));
     }
 
-    private CompletionStage<Outcome<Placement>> seen(CompletionStage<Outcome<PlacementMachine.Reply>> reply) {
+    private CompletionStage<Outcome<Placement>> seen(
+            CompletionStage<Outcome<PlacementMachine.Reply>> reply) {
         return reply.thenApply(outcome -> outcome.map(done -> keep(done.table().orElseThrow())));
     }
 

@@ -108,7 +108,8 @@ public final class ClientGatewayActor {
             return new ClientRequest(ClientRequest.Kind.WATCH, m.watch(), within, outcome);
         }
         if (request instanceof ClientWire.PartitionRequest m) {
-            ClientRequest.Kind kind = m.takesSnapshot() ? ClientRequest.Kind.MARK : ClientRequest.Kind.MEMBERS;
+            ClientRequest.Kind kind =
+                    m.takesSnapshot() ? ClientRequest.Kind.MARK : ClientRequest.Kind.MEMBERS;
             return new ClientRequest(kind, Payload.EMPTY, within, outcome);
         }
         throw new AssertionError("unknown request " + request);

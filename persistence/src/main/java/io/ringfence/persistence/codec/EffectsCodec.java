@@ -1,7 +1,5 @@
 package io.ringfence.persistence.codec;
 
-import io.ringfence.protocol.effects.Sent;
-
 import static io.ringfence.persistence.codec.ValueCodec.entryId;
 import static io.ringfence.persistence.codec.ValueCodec.number;
 import static io.ringfence.persistence.codec.ValueCodec.proto;
@@ -19,6 +17,7 @@ import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,14 +61,20 @@ public final class EffectsCodec {
     }
 
     private static Proto.Sent record(Sent sent) {
-        Proto.Sent.Builder record = Proto.Sent.newBuilder().setOutbox(sent.outbox()).setCommand(UnsafeByteOperations.unsafeWrap(sent.command().buffer()));
+        Proto.Sent.Builder record =
+                Proto.Sent.newBuilder()
+                        .setOutbox(sent.outbox())
+                        .setCommand(UnsafeByteOperations.unsafeWrap(sent.command().buffer()));
         sent.failure().ifPresent(cause -> record.setFailure(record(cause)));
         return record.build();
     }
 
     private static Sent sent(Proto.Sent p) {
         require(p.hasOutbox() && p.hasCommand(), "message");
-        return new Sent(p.getOutbox(), Payload.wrap(p.getCommand().toByteArray()), p.hasFailure() ? Optional.of(cause(p.getFailure())) : Optional.empty());
+        return new Sent(
+                p.getOutbox(),
+                Payload.wrap(p.getCommand().toByteArray()),
+                p.hasFailure() ? Optional.of(cause(p.getFailure())) : Optional.empty());
     }
 
     private static Proto.ScheduledTimer record(ScheduledTimer timer) {

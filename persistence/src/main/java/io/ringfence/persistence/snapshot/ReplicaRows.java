@@ -1,18 +1,18 @@
 package io.ringfence.persistence.snapshot;
 
-import java.util.ArrayList;
 import io.ringfence.persistence.ChunkFailure;
-import java.sql.Connection;
 import io.ringfence.persistence.Database;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import io.ringfence.persistence.Ownership;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Set;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Finds and deletes all that a node's database stores of a replica. Its methods block. */
 public record ReplicaRows(Database database) {

@@ -1,14 +1,14 @@
 package io.ringfence.persistence.snapshot;
 
-import java.util.Arrays;
-import java.io.DataInputStream;
 import io.ringfence.persistence.codec.EffectsCodec;
-import java.io.IOException;
-import java.util.Iterator;
-import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.persistence.codec.SessionCodec;
-import java.util.stream.Stream;
+import io.ringfence.protocol.effects.PendingEffects;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.stream.Stream;
 
 /** Reads what precedes the state in the snapshot of a backup, whose digest was checked. */
 public final class SnapshotHead {

@@ -1,8 +1,5 @@
 package io.ringfence.protocol.leader;
 
-import io.ringfence.protocol.effects.Envelope;
-import io.ringfence.protocol.log.Log;
-
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
@@ -11,9 +8,11 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local.Propose;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
@@ -184,13 +183,22 @@ final class LeaderCommands {
             return Optional.of("messages need data format " + EntryEffects.TRACKING_FORMAT);
         }
         if (log.version() >= message.version()) return Optional.empty();
-        return Optional.of("the sender uses state machine version " + message.version() + ", and the receiver still uses version " + log.version() + ": upgrade the receiver's nodes");
+        return Optional.of(
+                "the sender uses state machine version "
+                        + message.version()
+                        + ", and the receiver still uses version "
+                        + log.version()
+                        + ": upgrade the receiver's nodes");
     }
 
-    private static Optional<Rejection> backPressure(LeaderStep step, SpeculativeState.Prepared prepared) {
+    private static Optional<Rejection> backPressure(
+            LeaderStep step, SpeculativeState.Prepared prepared) {
         if (!hasEffects(prepared.entry())) return Optional.empty();
         EntryEffects effects = ((Content.Decided) prepared.entry().content()).effects();
-        return deciding(step.replication()).orElseThrow().messageRefusal(effects).map(why -> overloaded(step, why));
+        return deciding(step.replication())
+                .orElseThrow()
+                .messageRefusal(effects)
+                .map(why -> overloaded(step, why));
     }
 
     private static Rejection overloaded(LeaderStep step, String why) {
@@ -244,7 +252,11 @@ final class LeaderCommands {
 
     /** Without room for the handler's command, the event stays in its outbox. */
     private void accept(LeaderStep step, Acknowledge m, SpeculativeState.Prepared prepared) {
-        Optional<Rejection> full = m.command().flatMap(c -> growth.refusal(step, c, prepared)).<Rejection>map(Rejection.Overloaded::ofFull).or(() -> backPressure(step, prepared));
+        Optional<Rejection> full =
+                m.command()
+                        .flatMap(c -> growth.refusal(step, c, prepared))
+                        .<Rejection>map(Rejection.Overloaded::ofFull)
+                        .or(() -> backPressure(step, prepared));
         if (full.isPresent()) {
             reject(step, m, full.get());
             return;

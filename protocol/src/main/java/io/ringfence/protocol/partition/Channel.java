@@ -1,15 +1,15 @@
 package io.ringfence.protocol.partition;
 
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
-import java.util.ArrayList;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
-import java.util.List;
 import io.ringfence.protocol.effects.Metadata;
-import java.util.Optional;
 import io.ringfence.protocol.effects.OutboxEvent;
-import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.PendingEffects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The sender's side of the messages from one partition to another, for one epoch of the sender (ADR
@@ -52,7 +52,8 @@ public record Channel(int from, int to, EventId position) {
      */
     public boolean continuesAt(EventId receipt, PendingEffects committed) {
         if (!receipt.isAfter(position)) return receipt.equals(position);
-        return committed.outbox(outbox()).contains(receipt) || committed.written(outbox()).equals(receipt);
+        return committed.outbox(outbox()).contains(receipt)
+                || committed.written(outbox()).equals(receipt);
     }
 
     public Channel at(EventId receipt) {
@@ -61,7 +62,9 @@ public record Channel(int from, int to, EventId position) {
 
     /** Removes the messages that the receiver has taken; empty if the outbox has none of them. */
     public Optional<Acknowledgement> acknowledgement(PendingEffects committed) {
-        return committed.outbox(outbox()).oldest()
+        return committed
+                .outbox(outbox())
+                .oldest()
                 .filter(oldest -> !oldest.id().isAfter(position))
                 .map(oldest -> new Acknowledgement(outbox(), position, true));
     }

@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The first placement, which follows from the number of partitions and the initial nodes. */
 public final class FirstRows {
@@ -30,13 +30,33 @@ public final class FirstRows {
         return rows.stream().map(row -> new Row(row, Optional.empty(), false, 0, 0)).toList();
     }
 
-    /** Prefers another zone, then an emptier node, then one that backs up this leader less often. */
-    private static String next(Placement table, List<String> nodes, List<List<String>> rows, List<String> row) {
+    /**
+     * Prefers another zone, then an emptier node, then one that backs up this leader less often.
+     */
+    private static String next(
+            Placement table, List<String> nodes, List<List<String>> rows, List<String> row) {
         String first = row.get(0);
-        Comparator<String> order = Comparator.<String>comparingInt(node -> table.zoneConflicts(Stream.concat(row.stream(), Stream.of(node)).toList()))
-                .thenComparingLong(node -> rows.stream().filter(r -> r.contains(node)).count())
-                .thenComparingLong(node -> rows.stream().filter(r -> r.get(0).equals(first) && r.contains(node)).count())
-                .thenComparingInt(node -> Math.floorMod(nodes.indexOf(node) - nodes.indexOf(first), nodes.size()));
+        Comparator<String> order =
+                Comparator.<String>comparingInt(
+                                node ->
+                                        table.zoneConflicts(
+                                                Stream.concat(row.stream(), Stream.of(node))
+                                                        .toList()))
+                        .thenComparingLong(
+                                node -> rows.stream().filter(r -> r.contains(node)).count())
+                        .thenComparingLong(
+                                node ->
+                                        rows.stream()
+                                                .filter(
+                                                        r ->
+                                                                r.get(0).equals(first)
+                                                                        && r.contains(node))
+                                                .count())
+                        .thenComparingInt(
+                                node ->
+                                        Math.floorMod(
+                                                nodes.indexOf(node) - nodes.indexOf(first),
+                                                nodes.size()));
         return nodes.stream().filter(node -> !row.contains(node)).min(order).orElseThrow();
     }
 }

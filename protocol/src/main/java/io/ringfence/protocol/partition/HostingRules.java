@@ -1,8 +1,8 @@
 package io.ringfence.protocol.partition;
 
 import io.ringfence.protocol.Members;
-import java.util.Optional;
 import io.ringfence.protocol.ReplicaId;
+import java.util.Optional;
 
 /**
  * Decides when a node starts, stops and deletes its replica of a partition (ADR 0070). Each step
@@ -68,7 +68,10 @@ public class HostingRules {
 
     /** Both the current table and the partition's leader say that the node is no member. */
     boolean mayDelete(String node, Evidence evidence) {
-        return evidence.current() && evidence.members().filter(m -> !m.all().contains(ReplicaId.of(node))).isPresent();
+        return evidence.current()
+                && evidence.members()
+                        .filter(m -> !m.all().contains(ReplicaId.of(node)))
+                        .isPresent();
     }
 
     /** By a stale row, former hosts would bootstrap a partition for the second time, empty. */

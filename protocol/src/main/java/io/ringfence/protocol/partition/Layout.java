@@ -14,7 +14,8 @@ import java.util.TreeSet;
  * @param keys the key that the node's key function gives each of some sample commands
  * @param backup the id of the backup that the node was restored from; empty without one
  */
-public record Layout(int partitions, List<String> voters, SortedMap<String, String> keys, String backup) {
+public record Layout(
+        int partitions, List<String> voters, SortedMap<String, String> keys, String backup) {
     public Layout {
         voters = List.copyOf(new TreeSet<>(voters));
         keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
@@ -23,12 +24,24 @@ public record Layout(int partitions, List<String> voters, SortedMap<String, Stri
     /** How this layout contradicts that of the cluster. */
     Optional<String> conflictWith(int count, SortedMap<String, String> known) {
         if (partitions != count) {
-            return Optional.of("it has " + partitions + " partitions, but the cluster has " + count + ". The number of partitions cannot change");
+            return Optional.of(
+                    "it has "
+                            + partitions
+                            + " partitions, but the cluster has "
+                            + count
+                            + ". The number of partitions cannot change");
         }
         for (var each : keys.entrySet()) {
             String theirs = known.getOrDefault(each.getKey(), each.getValue());
             if (theirs.equals(each.getValue())) continue;
-            return Optional.of("its key function gives a sample of " + each.getKey() + " the key '" + each.getValue() + "', but that of the cluster gives it '" + theirs + "'. The key of a command cannot change");
+            return Optional.of(
+                    "its key function gives a sample of "
+                            + each.getKey()
+                            + " the key '"
+                            + each.getValue()
+                            + "', but that of the cluster gives it '"
+                            + theirs
+                            + "'. The key of a command cannot change");
         }
         return Optional.empty();
     }
@@ -36,7 +49,12 @@ public record Layout(int partitions, List<String> voters, SortedMap<String, Stri
     /** How this layout contradicts that of another initial node. */
     Optional<String> conflictWith(Layout other) {
         if (backup.equals(other.backup)) return conflictWith(other.partitions, other.keys);
-        return Optional.of("it was restored from " + source() + ", but other nodes from " + other.source() + ". Restore the same backup on every initial node");
+        return Optional.of(
+                "it was restored from "
+                        + source()
+                        + ", but other nodes from "
+                        + other.source()
+                        + ". Restore the same backup on every initial node");
     }
 
     private String source() {

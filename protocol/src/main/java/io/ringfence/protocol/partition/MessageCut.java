@@ -1,11 +1,11 @@
 package io.ringfence.protocol.partition;
 
-import java.util.ArrayList;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
-import java.util.List;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * What one partition's snapshot says about its messages. The snapshots of all partitions are one
@@ -22,7 +22,11 @@ public record MessageCut(List<EventId> acknowledged, List<EventId> sent, List<Ev
         for (int other = 0; other < partitions; other++) {
             String outbox = Envelope.outboxTo(other);
             acknowledged.add(effects.written(outbox));
-            sent.add(effects.outbox(outbox).newest().map(OutboxEvent::id).orElse(effects.written(outbox)));
+            sent.add(
+                    effects.outbox(outbox)
+                            .newest()
+                            .map(OutboxEvent::id)
+                            .orElse(effects.written(outbox)));
             received.add(effects.written(Envelope.inboxFrom(other)));
         }
         return new MessageCut(acknowledged, sent, received);

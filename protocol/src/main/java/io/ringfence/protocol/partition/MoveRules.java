@@ -1,16 +1,16 @@
 package io.ringfence.protocol.partition;
 
+import io.ringfence.protocol.MemberChange;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.ReplicaId;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import io.ringfence.protocol.MemberChange;
-import io.ringfence.protocol.Members;
 import java.util.Optional;
-import io.ringfence.protocol.ReplicaId;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** What a leader does so that its group and the placement table agree. */
 public final class MoveRules {
@@ -21,7 +21,8 @@ public final class MoveRules {
      *
      * @param committed the members as of the leader's commit index
      */
-    public static Optional<PlacementChange> report(int partition, Row row, Members committed, long epoch, long commitIndex) {
+    public static Optional<PlacementChange> report(
+            int partition, Row row, Members committed, long epoch, long commitIndex) {
         List<String> voters = names(committed.voters().keySet());
         if (committed.areChanging() || (row.bootstrapped() && row.hasVoters(voters))) {
             return Optional.empty();
@@ -29,7 +30,9 @@ public final class MoveRules {
         return Optional.of(new PlacementChange.Report(partition, voters, epoch, commitIndex));
     }
 
-    /** The membership change that starts the row's move, or that cleans up after a withdrawn one. */
+    /**
+     * The membership change that starts the row's move, or that cleans up after a withdrawn one.
+     */
     public static Optional<MemberChange> change(Row row, Members latest) {
         if (latest.areChanging() || !row.hasVoters(names(latest.voters().keySet()))) {
             return Optional.empty();
@@ -55,24 +58,42 @@ public final class MoveRules {
     }
 
     /** Promotes a learner of the table's own group after an operator has removed a voter. */
-    public static Optional<MemberChange> tableChange(Placement table, Members members, Set<String> up) {
+    public static Optional<MemberChange> tableChange(
+            Placement table, Members members, Set<String> up) {
         List<String> voters = names(members.voters().keySet());
-        if (members.areChanging() || table.rows().isEmpty() || voters.size() >= table.rows().get(0).nodes().size()) {
+        if (members.areChanging()
+                || table.rows().isEmpty()
+                || voters.size() >= table.rows().get(0).nodes().size()) {
             return Optional.empty();
         }
-        List<String> candidates = names(members.learners().keySet()).stream()
-                .filter(node -> up.contains(node) && table.nodes().containsKey(node) && !table.isDraining(node))
-                .toList();
-        if (candidates.stream().anyMatch(node -> members.learners().get(ReplicaId.of(node)).votes())) return Optional.empty();
+        List<String> candidates =
+                names(members.learners().keySet()).stream()
+                        .filter(
+                                node ->
+                                        up.contains(node)
+                                                && table.nodes().containsKey(node)
+                                                && !table.isDraining(node))
+                        .toList();
+        if (candidates.stream()
+                .anyMatch(node -> members.learners().get(ReplicaId.of(node)).votes()))
+            return Optional.empty();
         return candidates.stream()
-                .min(Comparator.comparingInt(node -> table.zoneConflicts(Stream.concat(voters.stream(), Stream.of(node)).toList())))
+                .min(
+                        Comparator.comparingInt(
+                                node ->
+                                        table.zoneConflicts(
+                                                Stream.concat(voters.stream(), Stream.of(node))
+                                                        .toList())))
                 .map(MemberChange::promote);
     }
 
     /** Removes a node from the table that has left the table's group. */
     public static Optional<PlacementChange> forgotten(Placement table, Members members) {
         return table.nodes().keySet().stream()
-                .filter(node -> !members.all().contains(ReplicaId.of(node)) && table.replicasOn(node) == 0)
+                .filter(
+                        node ->
+                                !members.all().contains(ReplicaId.of(node))
+                                        && table.replicasOn(node) == 0)
                 .findFirst()
                 .map(PlacementChange.Forget::new);
     }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The placement table: which nodes host which partition (ADR 0070). It is the state of a small
@@ -18,8 +17,15 @@ import java.util.TreeSet;
  * @param proposed the layout of each initial node, while there are no rows
  * @param pause the revision at which a backup has paused all messages; 0 while they flow
  */
-public record Placement(long revision, SortedMap<String, Host> nodes, List<Row> rows, SortedMap<String, String> keys, SortedMap<String, Layout> proposed, long pause) {
-    public static final Placement EMPTY = new Placement(0, new TreeMap<>(), List.of(), new TreeMap<>(), new TreeMap<>(), 0);
+public record Placement(
+        long revision,
+        SortedMap<String, Host> nodes,
+        List<Row> rows,
+        SortedMap<String, String> keys,
+        SortedMap<String, Layout> proposed,
+        long pause) {
+    public static final Placement EMPTY =
+            new Placement(0, new TreeMap<>(), List.of(), new TreeMap<>(), new TreeMap<>(), 0);
 
     /**
      * A node that may host replicas.
@@ -38,17 +44,22 @@ public record Placement(long revision, SortedMap<String, Host> nodes, List<Row> 
     /** Why a node with that layout must not host partitions. */
     public Optional<String> refusal(String node, Layout own) {
         if (!rows.isEmpty()) return own.conflictWith(rows.size(), keys);
-        List<String> conflicts = proposed.entrySet().stream()
-                .filter(other -> !other.getKey().equals(node))
-                .flatMap(other -> own.conflictWith(other.getValue()).stream())
-                .toList();
-        return 2 * conflicts.size() >= own.voters().size() ? conflicts.stream().findFirst() : Optional.empty();
+        List<String> conflicts =
+                proposed.entrySet().stream()
+                        .filter(other -> !other.getKey().equals(node))
+                        .flatMap(other -> own.conflictWith(other.getValue()).stream())
+                        .toList();
+        return 2 * conflicts.size() >= own.voters().size()
+                ? conflicts.stream().findFirst()
+                : Optional.empty();
     }
 
     /** Whether the table already knows all that a node would register. */
     public boolean knows(String node, String zone, Layout own) {
         if (!nodes.containsKey(node) || !nodes.get(node).zone().equals(zone)) return false;
-        return rows.isEmpty() ? own.equals(proposed.get(node)) : keys.entrySet().containsAll(own.keys().entrySet());
+        return rows.isEmpty()
+                ? own.equals(proposed.get(node))
+                : keys.entrySet().containsAll(own.keys().entrySet());
     }
 
     public boolean isDraining(String node) {
@@ -64,10 +75,13 @@ public record Placement(long revision, SortedMap<String, Host> nodes, List<Row> 
     public Optional<String> whyNeeded(String node) {
         if (!nodes.containsKey(node)) return Optional.empty();
         if (!isDraining(node)) {
-            return Optional.of(node + " hosts partitions: empty it first with ringfence drain " + node);
+            return Optional.of(
+                    node + " hosts partitions: empty it first with ringfence drain " + node);
         }
         int left = replicasOn(node);
-        return left == 0 ? Optional.empty() : Optional.of(node + " is still draining; replicas left: " + left);
+        return left == 0
+                ? Optional.empty()
+                : Optional.of(node + " is still draining; replicas left: " + left);
     }
 
     /** How many of those nodes are in the zone of an earlier one. */
@@ -107,6 +121,7 @@ public record Placement(long revision, SortedMap<String, Host> nodes, List<Row> 
     public Placement after(PlacementChange change) {
         Placement next = change.on(this);
         if (next.equals(this)) return this;
-        return new Placement(revision + 1, next.nodes, next.rows, next.keys, next.proposed, next.pause);
+        return new Placement(
+                revision + 1, next.nodes, next.rows, next.keys, next.proposed, next.pause);
     }
 }

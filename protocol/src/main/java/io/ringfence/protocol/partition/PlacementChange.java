@@ -30,16 +30,21 @@ public sealed interface PlacementChange {
             if (created) return withKeys(known, known.rows(), List.of(layout));
             SortedMap<String, Layout> proposed = new TreeMap<>(table.proposed());
             proposed.put(node, layout);
-            boolean agreed = proposed.keySet().containsAll(layout.voters())
-                    && proposed.values().stream().allMatch(other -> layout.conflictWith(other).isEmpty());
+            boolean agreed =
+                    proposed.keySet().containsAll(layout.voters())
+                            && proposed.values().stream()
+                                    .allMatch(other -> layout.conflictWith(other).isEmpty());
             if (agreed) return withKeys(known, FirstRows.of(known, layout), proposed.values());
-            return new Placement(known.revision(), known.nodes(), List.of(), known.keys(), proposed, 0);
+            return new Placement(
+                    known.revision(), known.nodes(), List.of(), known.keys(), proposed, 0);
         }
 
-        private static Placement withKeys(Placement table, List<Row> rows, Collection<Layout> layouts) {
+        private static Placement withKeys(
+                Placement table, List<Row> rows, Collection<Layout> layouts) {
             SortedMap<String, String> keys = new TreeMap<>(table.keys());
             layouts.forEach(each -> keys.putAll(each.keys()));
-            return new Placement(table.revision(), table.nodes(), rows, keys, new TreeMap<>(), table.pause());
+            return new Placement(
+                    table.revision(), table.nodes(), rows, keys, new TreeMap<>(), table.pause());
         }
     }
 
@@ -50,7 +55,13 @@ public sealed interface PlacementChange {
             if (table.replicasOn(node) > 0) return table;
             SortedMap<String, Placement.Host> fewer = new TreeMap<>(table.nodes());
             fewer.remove(node);
-            return new Placement(table.revision(), fewer, table.rows(), table.keys(), table.proposed(), table.pause());
+            return new Placement(
+                    table.revision(),
+                    fewer,
+                    table.rows(),
+                    table.keys(),
+                    table.proposed(),
+                    table.pause());
         }
     }
 
@@ -59,15 +70,22 @@ public sealed interface PlacementChange {
         @Override
         public Placement on(Placement table) {
             if (table.rows().isEmpty()) {
-                throw new IllegalArgumentException("the partitions do not exist yet: start all initial nodes");
+                throw new IllegalArgumentException(
+                        "the partitions do not exist yet: start all initial nodes");
             }
             if (!table.nodes().containsKey(node)) {
-                throw new IllegalArgumentException("there is no such node; the nodes are " + String.join(", ", table.nodes().keySet()));
+                throw new IllegalArgumentException(
+                        "there is no such node; the nodes are "
+                                + String.join(", ", table.nodes().keySet()));
             }
             if (table.isDraining(node) == draining) return table;
-            Placement next = table.with(node, new Placement.Host(table.nodes().get(node).zone(), draining));
+            Placement next =
+                    table.with(node, new Placement.Host(table.nodes().get(node).zone(), draining));
             if (draining) requireEnough(next);
-            return next.with(table.rows().stream().map(row -> row.with(row.move().filter(this::stays))).toList());
+            return next.with(
+                    table.rows().stream()
+                            .map(row -> row.with(row.move().filter(this::stays)))
+                            .toList());
         }
 
         private boolean stays(Row.Move move) {
@@ -78,7 +96,14 @@ public sealed interface PlacementChange {
             int needed = next.rows().get(0).nodes().size();
             long left = next.nodes().values().stream().filter(host -> !host.draining()).count();
             if (left >= needed) return;
-            throw new IllegalArgumentException("each partition needs " + needed + " nodes, and only " + left + " would be left without " + node + ": add a node first");
+            throw new IllegalArgumentException(
+                    "each partition needs "
+                            + needed
+                            + " nodes, and only "
+                            + left
+                            + " would be left without "
+                            + node
+                            + ": add a node first");
         }
     }
 
@@ -87,13 +112,14 @@ public sealed interface PlacementChange {
         @Override
         public Placement on(Placement table) {
             Row row = table.rows().get(partition);
-            boolean valid = row.bootstrapped()
-                    && row.move().isEmpty()
-                    && row.nodes().contains(move.from())
-                    && !row.nodes().contains(move.to())
-                    && table.nodes().containsKey(move.to())
-                    && !table.isDraining(move.to())
-                    && !Planner.isReceiving(table, move.to());
+            boolean valid =
+                    row.bootstrapped()
+                            && row.move().isEmpty()
+                            && row.nodes().contains(move.from())
+                            && !row.nodes().contains(move.to())
+                            && table.nodes().containsKey(move.to())
+                            && !table.isDraining(move.to())
+                            && !Planner.isReceiving(table, move.to());
             return valid ? table.with(partition, row.with(Optional.of(move))) : table;
         }
     }
@@ -116,10 +142,12 @@ public sealed interface PlacementChange {
     }
 
     /** A partition's leader reports its committed voters, and with them the bootstrap. */
-    record Report(int partition, List<String> voters, long epoch, long index) implements PlacementChange {
+    record Report(int partition, List<String> voters, long epoch, long index)
+            implements PlacementChange {
         @Override
         public Placement on(Placement table) {
-            return table.with(partition, table.rows().get(partition).reported(voters, epoch, index));
+            return table.with(
+                    partition, table.rows().get(partition).reported(voters, epoch, index));
         }
     }
 
@@ -128,7 +156,9 @@ public sealed interface PlacementChange {
         @Override
         public Placement on(Placement table) {
             Row row = table.rows().get(partition);
-            return table.with(partition, new Row(row.nodes(), Optional.empty(), false, row.epoch(), row.index()));
+            return table.with(
+                    partition,
+                    new Row(row.nodes(), Optional.empty(), false, row.epoch(), row.index()));
         }
     }
 
@@ -136,7 +166,13 @@ public sealed interface PlacementChange {
     record Pause() implements PlacementChange {
         @Override
         public Placement on(Placement table) {
-            return new Placement(table.revision(), table.nodes(), table.rows(), table.keys(), table.proposed(), table.revision() + 1);
+            return new Placement(
+                    table.revision(),
+                    table.nodes(),
+                    table.rows(),
+                    table.keys(),
+                    table.proposed(),
+                    table.revision() + 1);
         }
     }
 
@@ -145,7 +181,13 @@ public sealed interface PlacementChange {
         @Override
         public Placement on(Placement table) {
             if (table.pause() != pause) return table;
-            return new Placement(table.revision(), table.nodes(), table.rows(), table.keys(), table.proposed(), 0);
+            return new Placement(
+                    table.revision(),
+                    table.nodes(),
+                    table.rows(),
+                    table.keys(),
+                    table.proposed(),
+                    0);
         }
     }
 }

@@ -1,14 +1,14 @@
 package io.ringfence.protocol.partition;
 
-import java.util.function.BiPredicate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * Chooses the next change of the placement. It empties draining nodes, separates replicas that
@@ -19,12 +19,17 @@ import java.util.TreeMap;
  * @param lost the nodes that cannot complete a move
  * @param hasRoom whether a node's heap has room for a replica of a partition
  */
-public record Planner(Placement table, Set<String> up, Set<String> lost, BiPredicate<String, Integer> hasRoom) {
+public record Planner(
+        Placement table, Set<String> up, Set<String> lost, BiPredicate<String, Integer> hasRoom) {
     /** A possible move, with the zone conflicts that it adds, and the replicas of both nodes. */
-    private record Option(int partition, Row.Move move, int conflicts, int source, int target, boolean leads) {}
+    private record Option(
+            int partition, Row.Move move, int conflicts, int source, int target, boolean leads) {}
 
     private static final Comparator<Option> BEST =
-            Comparator.comparingInt(Option::conflicts).thenComparingInt(Option::target).thenComparingInt(option -> -option.source()).thenComparing(Option::leads);
+            Comparator.comparingInt(Option::conflicts)
+                    .thenComparingInt(Option::target)
+                    .thenComparingInt(option -> -option.source())
+                    .thenComparing(Option::leads);
 
     /** Empty if nothing can be improved now. */
     public Optional<PlacementChange> next() {
@@ -52,10 +57,13 @@ public record Planner(Placement table, Set<String> up, Set<String> lost, BiPredi
         for (int p = 0; p < table.rows().size(); p++) {
             Row row = table.rows().get(p);
             long reachable = row.nodes().stream().filter(up::contains).count();
-            if (!row.bootstrapped() || row.move().isPresent() || 2 * reachable <= row.nodes().size()) continue;
+            if (!row.bootstrapped()
+                    || row.move().isPresent()
+                    || 2 * reachable <= row.nodes().size()) continue;
             for (String to : table.nodes().keySet()) {
                 if (!isTarget(to) || row.involves(to) || !hasRoom.test(to, p)) continue;
-                for (String from : row.nodes()) options.add(option(p, new Row.Move(from, to), counts));
+                for (String from : row.nodes())
+                    options.add(option(p, new Row.Move(from, to), counts));
             }
         }
         return options;
@@ -67,8 +75,16 @@ public record Planner(Placement table, Set<String> up, Set<String> lost, BiPredi
 
     private Option option(int partition, Row.Move move, SortedMap<String, Integer> counts) {
         Row row = table.rows().get(partition);
-        int conflicts = table.zoneConflicts(row.with(Optional.of(move)).planned()) - table.zoneConflicts(row.nodes());
-        return new Option(partition, move, conflicts, counts.get(move.from()), counts.get(move.to()), row.nodes().get(0).equals(move.from()));
+        int conflicts =
+                table.zoneConflicts(row.with(Optional.of(move)).planned())
+                        - table.zoneConflicts(row.nodes());
+        return new Option(
+                partition,
+                move,
+                conflicts,
+                counts.get(move.from()),
+                counts.get(move.to()),
+                row.nodes().get(0).equals(move.from()));
     }
 
     /** Each replica waits for its best node, or it would have to move a second time. */
@@ -85,7 +101,12 @@ public record Planner(Placement table, Set<String> up, Set<String> lost, BiPredi
     private Stream<Option> forBalance(List<Option> options, SortedMap<String, Integer> counts) {
         List<String> targets = table.nodes().keySet().stream().filter(this::isTarget).toList();
         int replicas = targets.stream().mapToInt(counts::get).sum();
-        int filling = targets.stream().filter(node -> isReceiving(table, node)).mapToInt(counts::get).min().orElse(Integer.MAX_VALUE);
+        int filling =
+                targets.stream()
+                        .filter(node -> isReceiving(table, node))
+                        .mapToInt(counts::get)
+                        .min()
+                        .orElse(Integer.MAX_VALUE);
         return options.stream()
                 .filter(o -> isSound(o) && o.conflicts() <= 0 && o.source() >= o.target() + 2)
                 .filter(o -> o.target() <= filling || o.target() * targets.size() < replicas);
@@ -93,7 +114,8 @@ public record Planner(Placement table, Set<String> up, Set<String> lost, BiPredi
 
     /** A partition that lacks a replica, or that has one to give up, moves nothing else. */
     private boolean isSound(Option option) {
-        return table.rows().get(option.partition()).nodes().stream().allMatch(node -> up.contains(node) && !table.isDraining(node));
+        return table.rows().get(option.partition()).nodes().stream()
+                .allMatch(node -> up.contains(node) && !table.isDraining(node));
     }
 
     private Optional<PlacementChange> start(Stream<Option> options) {
@@ -103,7 +125,8 @@ public record Planner(Placement table, Set<String> up, Set<String> lost, BiPredi
     }
 
     static boolean isReceiving(Placement table, String node) {
-        return table.rows().stream().anyMatch(row -> row.involves(node) && !row.nodes().contains(node));
+        return table.rows().stream()
+                .anyMatch(row -> row.involves(node) && !row.nodes().contains(node));
     }
 
     private Optional<PlacementChange> spread() {

@@ -13,7 +13,8 @@ import java.util.TreeSet;
  * @param bootstrapped whether a leader has served, after which an empty replica may only join
  * @param epoch with {@code index}, the commit position of the last report of a leader
  */
-public record Row(List<String> nodes, Optional<Move> move, boolean bootstrapped, long epoch, long index) {
+public record Row(
+        List<String> nodes, Optional<Move> move, boolean bootstrapped, long epoch, long index) {
     /** The replica on one node is being replaced by a replica on another node. */
     public record Move(String from, String to) {}
 
@@ -29,7 +30,9 @@ public record Row(List<String> nodes, Optional<Move> move, boolean bootstrapped,
     /** The nodes once the move has completed. */
     List<String> planned() {
         if (move.isEmpty()) return nodes;
-        return nodes.stream().map(node -> node.equals(move.get().from()) ? move.get().to() : node).toList();
+        return nodes.stream()
+                .map(node -> node.equals(move.get().from()) ? move.get().to() : node)
+                .toList();
     }
 
     boolean hasVoters(Collection<String> voters) {
@@ -53,7 +56,8 @@ public record Row(List<String> nodes, Optional<Move> move, boolean bootstrapped,
         List<String> ordered = new ArrayList<>(nodes);
         ordered.retainAll(voters);
         voters.stream().filter(voter -> !nodes.contains(voter)).forEach(ordered::add);
-        Optional<Move> open = move.filter(m -> voters.contains(m.from()) && !voters.contains(m.to()));
+        Optional<Move> open =
+                move.filter(m -> voters.contains(m.from()) && !voters.contains(m.to()));
         return new Row(ordered, open, true, atEpoch, atIndex);
     }
 }

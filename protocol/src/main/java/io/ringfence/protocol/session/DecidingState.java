@@ -1,20 +1,19 @@
 package io.ringfence.protocol.session;
 
-import io.ringfence.protocol.effects.DeadLetter;
-import io.ringfence.protocol.effects.Envelope;
-import io.ringfence.protocol.effects.EventId;
-import io.ringfence.protocol.effects.Sent;
-
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
@@ -116,18 +115,29 @@ public record DecidingState<S>(
         String inbox = Envelope.inboxFrom(envelope.from());
         EventId last = effects.written(inbox);
         if (!last.equals(envelope.previous())) {
-            Content none = new Content.Decided(List.of(), Envelope.receipt(last), Optional.empty(), Optional.empty());
+            Content none =
+                    new Content.Decided(
+                            List.of(), Envelope.receipt(last), Optional.empty(), Optional.empty());
             return new Prepared(with(message, none), this);
         }
         Payload payload = ((Content.Command) message.content()).payload();
         Metadata metadata = Envelope.opened(message.metadata());
         Entry command = with(message, new Content.Command(payload, Optional.empty(), metadata));
         EncodedDecision<S> decision = machine.decide(state, command, version, format);
-        EntryEffects result = decision.refusal()
-                .map(why -> EntryEffects.NONE.sending(List.of(Sent.parked(payload, why))))
-                .orElse(decision.effects())
-                .acknowledging(new Acknowledgement(inbox, envelope.id(), true));
-        Content.Decided content = new Content.Decided(decision.events(), Envelope.receipt(envelope.id()), Optional.empty(), Optional.empty(), recorded(result), metadata, commandType(decision));
+        EntryEffects result =
+                decision.refusal()
+                        .map(why -> EntryEffects.NONE.sending(List.of(Sent.parked(payload, why))))
+                        .orElse(decision.effects())
+                        .acknowledging(new Acknowledgement(inbox, envelope.id(), true));
+        Content.Decided content =
+                new Content.Decided(
+                        decision.events(),
+                        Envelope.receipt(envelope.id()),
+                        Optional.empty(),
+                        Optional.empty(),
+                        recorded(result),
+                        metadata,
+                        commandType(decision));
         return appended(message.id(), message.stampMillis(), content, decision, sessions);
     }
 
@@ -138,7 +148,10 @@ public record DecidingState<S>(
     public Optional<String> messageRefusal(EntryEffects decided) {
         String acknowledged = decided.acknowledged().map(Acknowledgement::outbox).orElse("");
         boolean received = Envelope.holdsCommands(acknowledged);
-        Optional<String> full = received ? machine.limits().outboxRefusal(effects, decided.outboxes(), "") : Optional.empty();
+        Optional<String> full =
+                received
+                        ? machine.limits().outboxRefusal(effects, decided.outboxes(), "")
+                        : Optional.empty();
         if (full.isPresent() || decided.sent().isEmpty()) return full;
         if (format < EntryEffects.TRACKING_FORMAT) {
             return Optional.of("messages need data format " + EntryEffects.TRACKING_FORMAT);
@@ -313,7 +326,9 @@ public record DecidingState<S>(
                         EntryEffects.NONE);
         Optional<OutboxEvent> event =
                 acknowledgement.kind() == Acknowledgement.Kind.DROP && command.isPresent()
-                        ? effects.outbox(outbox).deadLetter(acknowledgement.upTo()).map(DeadLetter::event)
+                        ? effects.outbox(outbox)
+                                .deadLetter(acknowledgement.upTo())
+                                .map(DeadLetter::event)
                         : effects.outbox(outbox).get(acknowledgement.upTo());
         Metadata metadata = Metadata.NONE;
         // The metadata of one event says nothing about an acknowledgement of several.

@@ -1,11 +1,10 @@
 package io.ringfence.protocol.session;
 
 import io.ringfence.protocol.effects.Envelope;
-import java.util.List;
-import io.ringfence.protocol.effects.Sent;
-
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.Sent;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -92,10 +91,19 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
         for (Sent each : sent) {
             OutboxQueue outbox = pending.outbox(each.outbox());
             if (outbox.sizeBytes() < limit) continue;
-            String what = each.failure().isPresent()
-                    ? outbox.deadLetters().size() + " messages are parked"
-                    : outbox.size() + " messages wait for partition " + Envelope.receiverOf(each.outbox());
-            return Optional.of(what + ", and take " + outbox.sizeBytes() + " bytes. The limit is " + limit + " bytes (ringfence.outbox.size, ringfence.heap.budget)");
+            String what =
+                    each.failure().isPresent()
+                            ? outbox.deadLetters().size() + " messages are parked"
+                            : outbox.size()
+                                    + " messages wait for partition "
+                                    + Envelope.receiverOf(each.outbox());
+            return Optional.of(
+                    what
+                            + ", and take "
+                            + outbox.sizeBytes()
+                            + " bytes. The limit is "
+                            + limit
+                            + " bytes (ringfence.outbox.size, ringfence.heap.budget)");
         }
         return Optional.empty();
     }

@@ -1,19 +1,20 @@
 package io.ringfence.protocol.partition;
 
-import java.util.stream.LongStream;
-import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.protocol.partition.SimWorld.Rules;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
-/** Runs {@link PartitionSimulation}: one seed for each 25 of {@code -Dseeds}, or {@code -Dseed=7}. */
+/**
+ * Runs {@link PartitionSimulation}: one seed for each 25 of {@code -Dseeds}, or {@code -Dseed=7}.
+ */
 class PartitionSimulationTest {
     private static final long ONLY = Long.getLong("seed", 0);
     private static final long SEEDS = Math.max(1, Long.getLong("seeds", 25) / 25);
@@ -37,11 +38,17 @@ class PartitionSimulationTest {
             run(seed, Rules.REAL).forEach((event, count) -> all.merge(event, count, Long::sum));
         }
         System.out.println(all);
-        assertThat(all).containsKeys("messages", "StartMove", "replicas deleted", "leaders moved", "crashes");
+        assertThat(all)
+                .containsKeys(
+                        "messages", "StartMove", "replicas deleted", "leaders moved", "crashes");
     }
 
     private static void assertFound(Rules mutant, String property) {
-        assertThatThrownBy(() -> LongStream.rangeClosed(1, SEEDS_FOR_A_MUTANT).forEach(seed -> run(seed, mutant))).hasMessageStartingWith(property);
+        assertThatThrownBy(
+                        () ->
+                                LongStream.rangeClosed(1, SEEDS_FOR_A_MUTANT)
+                                        .forEach(seed -> run(seed, mutant)))
+                .hasMessageStartingWith(property);
     }
 
     @Test
@@ -53,24 +60,26 @@ class PartitionSimulationTest {
     @Test
     @Tag("ci")
     void itFindsADeletionOnTheWordOfTheTableAlone() {
-        HostingRules early = new HostingRules() {
-            @Override
-            boolean mayDelete(String node, Evidence evidence) {
-                return evidence.current();
-            }
-        };
+        HostingRules early =
+                new HostingRules() {
+                    @Override
+                    boolean mayDelete(String node, Evidence evidence) {
+                        return evidence.current();
+                    }
+                };
         assertFound(new Rules(early, false), SimBook.KEPT);
     }
 
     @Test
     @Tag("ci")
     void itFindsABootstrapByAStaleTable() {
-        HostingRules stale = new HostingRules() {
-            @Override
-            boolean mayBootstrap(Optional<Evidence> evidence) {
-                return true;
-            }
-        };
+        HostingRules stale =
+                new HostingRules() {
+                    @Override
+                    boolean mayBootstrap(Optional<Evidence> evidence) {
+                        return true;
+                    }
+                };
         assertFound(new Rules(stale, false), SimBook.FOUNDED);
     }
 }

@@ -1,30 +1,29 @@
 package io.ringfence.protocol.partition;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import io.ringfence.protocol.log.Content;
-import io.ringfence.protocol.session.DecidingState;
-import io.ringfence.protocol.session.EffectsLimits;
-import io.ringfence.protocol.effects.EncodedDecision;
-import io.ringfence.protocol.effects.EntryEffects;
+import static io.ringfence.protocol.partition.SimWorld.require;
+
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.GroupId;
-import java.util.HashSet;
 import io.ringfence.protocol.Incarnation;
-import java.util.List;
 import io.ringfence.protocol.Members;
-import java.util.Optional;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.PendingEffects;
-import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.effects.Sent;
-import io.ringfence.protocol.session.Sessions;
-import java.util.Set;
-
-import static io.ringfence.protocol.partition.SimWorld.require;
-
+import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.protocol.session.DecidingState;
+import io.ringfence.protocol.session.EffectsLimits;
+import io.ringfence.protocol.session.Sessions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The committed log of one partition, and the properties that it must have. The state machine
@@ -40,7 +39,8 @@ final class SimBook {
     /** Its state is the number of messages sent to each partition. */
     private record Numbering(int partition) implements DecidingState.Decider<List<Integer>> {
         @Override
-        public EncodedDecision<List<Integer>> decide(List<Integer> sent, Entry command, int version, int format) {
+        public EncodedDecision<List<Integer>> decide(
+                List<Integer> sent, Entry command, int version, int format) {
             Payload payload = ((Content.Command) command.content()).payload();
             String[] words = payload.utf8().split(" ", -1);
             int other = Integer.parseInt(words[1]);
@@ -49,10 +49,20 @@ final class SimBook {
             EntryEffects effects = EntryEffects.NONE;
             if (!received || Integer.parseInt(words[2]) % 5 == 0) {
                 events.add(Payload.utf8("to " + other));
-                effects = effects.sending(List.of(Sent.to(other, Payload.utf8("from " + partition + " " + (sent.get(other) + 1)))));
+                effects =
+                        effects.sending(
+                                List.of(
+                                        Sent.to(
+                                                other,
+                                                Payload.utf8(
+                                                        "from "
+                                                                + partition
+                                                                + " "
+                                                                + (sent.get(other) + 1)))));
             }
             List<Integer> after = effects.isEmpty() ? sent : incremented(sent, other);
-            return new EncodedDecision<>(events, Payload.EMPTY, Optional.empty(), after, null, effects);
+            return new EncodedDecision<>(
+                    events, Payload.EMPTY, Optional.empty(), after, null, effects);
         }
 
         @Override
@@ -77,7 +87,14 @@ final class SimBook {
     SimBook(int partition, int partitions) {
         this.partition = partition;
         this.received = new int[partitions];
-        states.add(new DecidingState<>(new Numbering(partition), Collections.nCopies(partitions, 0), Sessions.NONE, 0, PendingEffects.NONE, 0));
+        states.add(
+                new DecidingState<>(
+                        new Numbering(partition),
+                        Collections.nCopies(partitions, 0),
+                        Sessions.NONE,
+                        0,
+                        PendingEffects.NONE,
+                        0));
     }
 
     private static List<Integer> incremented(List<Integer> counts, int at) {
@@ -112,7 +129,11 @@ final class SimBook {
         require(group.get().equals(founding.group()), FOUNDED, partition, founding);
         long index = entry.index().value();
         if (index < ids.size()) {
-            require(idAt(index).equals(entry.id()), "replicas apply the same entries", partition, entry);
+            require(
+                    idAt(index).equals(entry.id()),
+                    "replicas apply the same entries",
+                    partition,
+                    entry);
             return;
         }
         ids.add(entry.id());
@@ -133,10 +154,28 @@ final class SimBook {
             String[] words = event.utf8().split(" ", -1);
             int other = Integer.parseInt(words[1]);
             if (words[0].equals("to")) sent = incremented(sent, other);
-            else require(Integer.parseInt(words[2]) == ++received[other], ONCE, partition, event.utf8());
+            else
+                require(
+                        Integer.parseInt(words[2]) == ++received[other],
+                        ONCE,
+                        partition,
+                        event.utf8());
         }
-        PendingEffects effects = before.effects().after(entry.id(), entry.stampMillis(), decided.events(), decided.effects(), decided.metadata());
-        return new DecidingState<>(before.machine(), sent, Sessions.NONE, before.format(), effects, before.stepsMillis());
+        PendingEffects effects =
+                before.effects()
+                        .after(
+                                entry.id(),
+                                entry.stampMillis(),
+                                decided.events(),
+                                decided.effects(),
+                                decided.metadata());
+        return new DecidingState<>(
+                before.machine(),
+                sent,
+                Sessions.NONE,
+                before.format(),
+                effects,
+                before.stepsMillis());
     }
 
     void onDeleted(ReplicaState replica) {
@@ -145,6 +184,12 @@ final class SimBook {
     }
 
     private void requireVotersKept() {
-        members.ifPresent(now -> require(Collections.disjoint(deleted, now.voters().values()), KEPT, partition, now));
+        members.ifPresent(
+                now ->
+                        require(
+                                Collections.disjoint(deleted, now.voters().values()),
+                                KEPT,
+                                partition,
+                                now));
     }
 }

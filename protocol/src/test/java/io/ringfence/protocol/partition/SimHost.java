@@ -1,31 +1,32 @@
 package io.ringfence.protocol.partition;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
 import io.ringfence.protocol.EntryId;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import io.ringfence.protocol.message.Local;
-import java.util.function.LongFunction;
-import java.util.Map;
 import io.ringfence.protocol.MemberChange;
-import io.ringfence.protocol.message.MembershipMessage;
-import java.util.Optional;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.partition.HostingRules.Evidence;
 import io.ringfence.protocol.partition.HostingRules.Held;
 import io.ringfence.protocol.partition.SimLeadership.Result;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** One simulated node. It carries out {@link HostingRules} and {@link MoveRules}, as a node does. */
+/**
+ * One simulated node. It carries out {@link HostingRules} and {@link MoveRules}, as a node does.
+ */
 final class SimHost {
     static final long TICK_MILLIS = 100;
     static final long TIMEOUT_MILLIS = 1_000;
@@ -82,20 +83,24 @@ final class SimHost {
     /** The action waits during a pause, and is dropped if the process has ended. */
     void later(long millis, Runnable action) {
         int of = life;
-        world.after(millis, () -> {
-            if (of != life || !running) return;
-            if (world.nowMillis < pausedUntilMillis) later(pausedUntilMillis - world.nowMillis, action);
-            else action.run();
-        });
+        world.after(
+                millis,
+                () -> {
+                    if (of != life || !running) return;
+                    if (world.nowMillis < pausedUntilMillis)
+                        later(pausedUntilMillis - world.nowMillis, action);
+                    else action.run();
+                });
     }
 
     /** Passes on the first outcome, or nothing after the timeout. */
     <T> Consumer<Optional<T>> once(long timeoutMillis, Consumer<Optional<T>> outcome) {
         int of = life;
         AtomicBoolean over = new AtomicBoolean();
-        Consumer<Optional<T>> first = result -> {
-            if (of == life && !over.getAndSet(true)) later(0, () -> outcome.accept(result));
-        };
+        Consumer<Optional<T>> first =
+                result -> {
+                    if (of == life && !over.getAndSet(true)) later(0, () -> outcome.accept(result));
+                };
         later(timeoutMillis, () -> first.accept(Optional.empty()));
         return first;
     }
@@ -103,17 +108,31 @@ final class SimHost {
     /** Sends a request to any node that takes itself for the leader of the partition. */
     void call(int partition, LongFunction<Message> request, Consumer<Optional<Result>> outcome) {
         Consumer<Optional<Result>> first = once(TIMEOUT_MILLIS, outcome);
-        List<SimHost> leading = world.hosts.values().stream().filter(host -> host.leads(partition)).toList();
+        List<SimHost> leading =
+                world.hosts.values().stream().filter(host -> host.leads(partition)).toList();
         if (leading.isEmpty()) return;
         SimHost to = world.any(leading);
-        world.send(this, to, () -> {
-            if (!to.leads(partition)) return;
-            to.replicas.get(partition).leadership.request(request, result -> world.send(to, this, () -> first.accept(Optional.of(result))));
-        });
+        world.send(
+                this,
+                to,
+                () -> {
+                    if (!to.leads(partition)) return;
+                    to.replicas
+                            .get(partition)
+                            .leadership
+                            .request(
+                                    request,
+                                    result ->
+                                            world.send(
+                                                    to,
+                                                    this,
+                                                    () -> first.accept(Optional.of(result))));
+                });
     }
 
     boolean leads(int partition) {
-        return replicas.containsKey(partition) && replicas.get(partition).leadership.fence().isPresent();
+        return replicas.containsKey(partition)
+                && replicas.get(partition).leadership.fence().isPresent();
     }
 
     Optional<Row> row(int partition) {
@@ -126,20 +145,34 @@ final class SimHost {
 
     private void tick() {
         later(TICK_MILLIS, this::tick);
-        if (world.nowMillis >= staleUntilMillis && !isolated && world.table.serves()) copy = world.table.now();
-        up = world.hosts.values().stream().filter(this::reaches).map(host -> host.name).collect(Collectors.toSet());
-        if (!copy.knows(name, zone, layout)) submit("registering", new PlacementChange.Register(name, zone, layout));
+        if (world.nowMillis >= staleUntilMillis && !isolated && world.table.serves())
+            copy = world.table.now();
+        up =
+                world.hosts.values().stream()
+                        .filter(this::reaches)
+                        .map(host -> host.name)
+                        .collect(Collectors.toSet());
+        if (!copy.knows(name, zone, layout))
+            submit("registering", new PlacementChange.Register(name, zone, layout));
         for (int p = 0; p < copy.rows().size() && running; p++) {
             if (!busy.contains("hosting " + p)) step(p, copy.rows().get(p), Optional.empty());
         }
         for (SimReplica replica : List.copyOf(replicas.values())) {
-            replica.tick(new Local.Tick(world.nowMillis, 1_000_000 + world.nowMillis, world.chance.nextLong()));
-            if (replica.isRunning()) replica.leadership.fence().filter(fence -> fence.index().value() <= replica.applied).ifPresent(fence -> lead(replica, fence));
+            replica.tick(
+                    new Local.Tick(
+                            world.nowMillis, 1_000_000 + world.nowMillis, world.chance.nextLong()));
+            if (replica.isRunning())
+                replica.leadership
+                        .fence()
+                        .filter(fence -> fence.index().value() <= replica.applied)
+                        .ifPresent(fence -> lead(replica, fence));
         }
     }
 
     private boolean reaches(SimHost other) {
-        return other.running && world.nowMillis >= other.pausedUntilMillis && !world.cut.contains(List.of(other.name, name));
+        return other.running
+                && world.nowMillis >= other.pausedUntilMillis
+                && !world.cut.contains(List.of(other.name, name));
     }
 
     void submit(String subject, PlacementChange change) {
@@ -147,11 +180,14 @@ final class SimHost {
     }
 
     private void step(int p, Row row, Optional<Evidence> evidence) {
-        switch (world.rules.hosting().next(row, name, held.getOrDefault(p, Held.NOTHING), evidence)) {
+        switch (world.rules
+                .hosting()
+                .next(row, name, held.getOrDefault(p, Held.NOTHING), evidence)) {
             case NONE -> {}
             case CONFIRM -> confirm(p);
             case START_JOINER -> run(p, Roster.joining("p" + p), Held.JOINER);
-            case START_FOUNDER -> run(p, Roster.of("p" + p, row.nodes().toArray(String[]::new)), Held.FOUNDER);
+            case START_FOUNDER ->
+                    run(p, Roster.of("p" + p, row.nodes().toArray(String[]::new)), Held.FOUNDER);
             case STOP -> stop(p, Held.STORED);
             case RETIRE -> stop(p, Held.RETIRED);
             case DELETE -> {
@@ -164,20 +200,39 @@ final class SimHost {
 
     private void confirm(int p) {
         busy.add("hosting " + p);
-        world.table.submit(this, new PlacementChange.Read(), read -> {
-            Row row = read.orElse(copy).rows().get(p);
-            Consumer<Optional<Result>> next = said -> {
-                busy.remove("hosting " + p);
-                step(p, row, Optional.of(new Evidence(read.isPresent(), said.map(result -> result.members().members()))));
-            };
-            if (read.isPresent() && !row.involves(name)) call(p, Local.Read::new, next);
-            else next.accept(Optional.empty());
-        });
+        world.table.submit(
+                this,
+                new PlacementChange.Read(),
+                read -> {
+                    Row row = read.orElse(copy).rows().get(p);
+                    Consumer<Optional<Result>> next =
+                            said -> {
+                                busy.remove("hosting " + p);
+                                step(
+                                        p,
+                                        row,
+                                        Optional.of(
+                                                new Evidence(
+                                                        read.isPresent(),
+                                                        said.map(
+                                                                result ->
+                                                                        result.members()
+                                                                                .members()))));
+                            };
+                    if (read.isPresent() && !row.involves(name)) call(p, Local.Read::new, next);
+                    else next.accept(Optional.empty());
+                });
     }
 
     private void run(int p, Roster roster, Held as) {
         held.put(p, as);
-        replicas.put(p, new SimReplica(this, p, roster, disks.computeIfAbsent(p, any -> new SimReplica.Disk(name))));
+        replicas.put(
+                p,
+                new SimReplica(
+                        this,
+                        p,
+                        roster,
+                        disks.computeIfAbsent(p, any -> new SimReplica.Disk(name))));
         replicas.get(p).start();
     }
 
@@ -189,25 +244,61 @@ final class SimHost {
 
     private void lead(SimReplica replica, EntryId fence) {
         int p = replica.partition;
-        couriers.compute(p, (any, old) -> old != null && old.fence.equals(fence) ? old : new SimCourier(replica, fence)).advance();
+        couriers.compute(
+                        p,
+                        (any, old) ->
+                                old != null && old.fence.equals(fence)
+                                        ? old
+                                        : new SimCourier(replica, fence))
+                .advance();
         Row row = row(p).orElse(null);
         if (row == null || !leads(p) || busy.contains("leading " + p)) return;
-        Optional<PlacementChange> report = MoveRules.report(p, row, replica.members(replica.applied).members(), fence.epoch().value(), replica.applied);
+        Optional<PlacementChange> report =
+                MoveRules.report(
+                        p,
+                        row,
+                        replica.members(replica.applied).members(),
+                        fence.epoch().value(),
+                        replica.applied);
         if (report.isPresent()) submit("leading " + p, report.get());
         else if (MoveRules.change(row, replica.latestMembers()).isPresent()) change(p);
-        else MoveRules.leader(copy, row, up).filter(node -> !node.equals(name)).ifPresent(node -> replica.leadership.yieldTo(ReplicaId.of(node)));
+        else
+            MoveRules.leader(copy, row, up)
+                    .filter(node -> !node.equals(name))
+                    .ifPresent(node -> replica.leadership.yieldTo(ReplicaId.of(node)));
     }
 
     private void change(int p) {
         busy.add("leading " + p);
-        call(p, Local.Read::new, said -> world.table.submit(this, new PlacementChange.Read(), read -> {
-            Optional<MemberChange> change = said.flatMap(known -> read.flatMap(now -> MoveRules.change(now.rows().get(p), known.members().members())));
-            if (change.isEmpty()) {
-                busy.remove("leading " + p);
-                return;
-            }
-            Optional<EntryId> ifAt = Optional.of(said.get().members().at());
-            call(p, request -> new MembershipMessage.ChangeMembers(request, change.get(), ifAt), done -> busy.remove("leading " + p));
-        }));
+        call(
+                p,
+                Local.Read::new,
+                said ->
+                        world.table.submit(
+                                this,
+                                new PlacementChange.Read(),
+                                read -> {
+                                    Optional<MemberChange> change =
+                                            said.flatMap(
+                                                    known ->
+                                                            read.flatMap(
+                                                                    now ->
+                                                                            MoveRules.change(
+                                                                                    now.rows()
+                                                                                            .get(p),
+                                                                                    known.members()
+                                                                                            .members())));
+                                    if (change.isEmpty()) {
+                                        busy.remove("leading " + p);
+                                        return;
+                                    }
+                                    Optional<EntryId> ifAt = Optional.of(said.get().members().at());
+                                    call(
+                                            p,
+                                            request ->
+                                                    new MembershipMessage.ChangeMembers(
+                                                            request, change.get(), ifAt),
+                                            done -> busy.remove("leading " + p));
+                                }));
     }
 }

@@ -1,53 +1,58 @@
 package io.ringfence.protocol.partition;
 
-import io.ringfence.protocol.leader.Candidacy;
-import io.ringfence.protocol.leader.Candidates;
-import java.util.function.Consumer;
-import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.EntryId;
-import java.util.HashMap;
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.leader.LeaderAction;
-import io.ringfence.protocol.leader.LeaderDecision;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.LeaderPhase;
-import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.LeaderSettings;
+import io.ringfence.protocol.NamedMembers;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.leader.Candidacy;
+import io.ringfence.protocol.leader.Candidates;
+import io.ringfence.protocol.leader.LeaderAction;
+import io.ringfence.protocol.leader.LeaderDecision;
+import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
-import java.util.List;
-import io.ringfence.protocol.message.Local;
-import java.util.function.LongFunction;
-import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.leader.ManagerAction;
 import io.ringfence.protocol.leader.ManagerMessage;
 import io.ringfence.protocol.leader.ManagerRules;
 import io.ringfence.protocol.leader.ManagerState;
 import io.ringfence.protocol.leader.ManagerView;
-import java.util.Map;
-import io.ringfence.protocol.message.MembershipMessage;
-import io.ringfence.protocol.NamedMembers;
-import java.util.Optional;
-import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.Rejection;
-import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.replica.ReplicaState;
-import io.ringfence.protocol.log.SnapshotSkipping;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.stream.Stream;
 import io.ringfence.protocol.leader.Successors;
-import java.util.TreeMap;
-import java.util.TreeSet;
-
+import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.SnapshotSkipping;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.MachineMessage;
+import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.replica.ReplicaState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /** The leader's manager beside a {@link SimReplica}, and the leader while there is one. */
 final class SimLeadership {
     private static final Candidacy.Times TIMES = new Candidacy.Times(1_200, 200, 600, 100);
-    private static final LeaderSettings SETTINGS = new LeaderSettings(600, 1_500, 300, 400, 100, 16, 4_096, 2, 64, 65_536, 1_024, 60_000);
-    private static final LeaderRules RULES = LeaderRules.of(SimReplica.SNAPSHOTS, SnapshotSkipping.NONE, SimReplica.TIMES, Optional.empty());
+    private static final LeaderSettings SETTINGS =
+            new LeaderSettings(600, 1_500, 300, 400, 100, 16, 4_096, 2, 64, 65_536, 1_024, 60_000);
+    private static final LeaderRules RULES =
+            LeaderRules.of(
+                    SimReplica.SNAPSHOTS,
+                    SnapshotSkipping.NONE,
+                    SimReplica.TIMES,
+                    Optional.empty());
 
     /** The reply of a command, or the members for a read; null for the other. */
     record Result(Payload reply, NamedMembers members) {}
@@ -82,7 +87,9 @@ final class SimLeadership {
         SortedSet<ReplicaId> peers = new TreeSet<>();
         if (replica.disk.state.founding().isPresent()) peers.addAll(replica.latestMembers().all());
         for (Row row : replica.host.row(replica.partition).stream().toList()) {
-            Stream.concat(row.nodes().stream(), row.planned().stream()).map(ReplicaId::of).forEach(peers::add);
+            Stream.concat(row.nodes().stream(), row.planned().stream())
+                    .map(ReplicaId::of)
+                    .forEach(peers::add);
         }
         peers.removeIf(peer -> !replica.host.up.contains(peer.name()));
         peers.add(here);
@@ -91,23 +98,40 @@ final class SimLeadership {
 
     void decide(ManagerMessage message) {
         ReplicaState state = replica.disk.state;
-        ManagerView view = new ManagerView(world.nowMillis, world.chance.nextLong(),
-                Optional.of(new ManagerView.Replica(state, replica.volatileState, candidates)), state.voters(replica.roster), present, present, true);
+        ManagerView view =
+                new ManagerView(
+                        world.nowMillis,
+                        world.chance.nextLong(),
+                        Optional.of(
+                                new ManagerView.Replica(state, replica.volatileState, candidates)),
+                        state.voters(replica.roster),
+                        present,
+                        present,
+                        true);
         ManagerRules.ManagerDecision decision = managerRules.on(manager, view, message);
         manager = decision.state();
         for (ManagerAction action : decision.actions()) {
             if (action instanceof ManagerAction.StartLeader a) start(a.resigned());
-            else if (action instanceof ManagerAction.StopLeader) replica.later(0, () -> stop(Optional.empty()));
-            else if (action instanceof ManagerAction.ReportLost a) replica.later(0, () -> replica.on(replica.host, new MembershipMessage.LeaderNodeLost(a.replica())));
+            else if (action instanceof ManagerAction.StopLeader)
+                replica.later(0, () -> stop(Optional.empty()));
+            else if (action instanceof ManagerAction.ReportLost a)
+                replica.later(
+                        0,
+                        () ->
+                                replica.on(
+                                        replica.host,
+                                        new MembershipMessage.LeaderNodeLost(a.replica())));
             else checkIn(((ManagerAction.CheckIn) action).delayMillis());
         }
     }
 
     private void checkIn(long millis) {
         int number = ++checks;
-        replica.later(millis, () -> {
-            if (number == checks) decide(new ManagerMessage.Check());
-        });
+        replica.later(
+                millis,
+                () -> {
+                    if (number == checks) decide(new ManagerMessage.Check());
+                });
     }
 
     private void start(Optional<LeaderId> resigned) {
@@ -134,14 +158,17 @@ final class SimLeadership {
     }
 
     void yieldTo(ReplicaId to) {
-        if (Successors.obstacle(leader, to).isPresent() || !Successors.isCaughtUp(leader, to)) return;
+        if (Successors.obstacle(leader, to).isPresent() || !Successors.isCaughtUp(leader, to))
+            return;
         world.count("leaders moved");
         stop(Optional.of(to));
     }
 
     /** The first entry of the epoch, while the leader serves. */
     Optional<EntryId> fence() {
-        return leader != null && leader.phase() == LeaderPhase.SERVING ? leader.fence() : Optional.empty();
+        return leader != null && leader.phase() == LeaderPhase.SERVING
+                ? leader.fence()
+                : Optional.empty();
     }
 
     void tick(Local.Tick tick) {
@@ -150,7 +177,8 @@ final class SimLeadership {
         if (!before.equals(present)) on(new MembershipMessage.ReplicasPresent(present));
         if (!before.containsAll(present)) decide(new ManagerMessage.NodeJoined());
         for (ReplicaId each : before) {
-            if (!present.contains(each) && !world.hosts.get(each.name()).running) decide(new ManagerMessage.NodeLost(each));
+            if (!present.contains(each) && !world.hosts.get(each.name()).running)
+                decide(new ManagerMessage.NodeLost(each));
         }
         on(tick);
     }
@@ -164,7 +192,11 @@ final class SimLeadership {
         follows = replica.volatileState.leader();
         if (follows.isPresent() && !follows.equals(before)) {
             boolean outdated = leader != null && leader.isAheadOf(replica.volatileState.term());
-            decide(new ManagerMessage.LeaderDiscovered(follows.get(), follows.get().replica().equals(here) && leader != null, outdated));
+            decide(
+                    new ManagerMessage.LeaderDiscovered(
+                            follows.get(),
+                            follows.get().replica().equals(here) && leader != null,
+                            outdated));
         }
         serveWaiting();
     }
@@ -172,7 +204,9 @@ final class SimLeadership {
     private void serveWaiting() {
         if (wanted.filter(fence -> fence.index().value() <= replica.applied).isPresent()) {
             wanted = Optional.empty();
-            on(new MachineMessage.StateTaken(replica.book.idAt(replica.applied), replica.book.at(replica.applied)));
+            on(
+                    new MachineMessage.StateTaken(
+                            replica.book.idAt(replica.applied), replica.book.at(replica.applied)));
         }
         for (long read : List.copyOf(reads.keySet())) {
             if (reads.get(read).value() > replica.applied) continue;
@@ -190,7 +224,8 @@ final class SimLeadership {
     }
 
     private void respond(long request, Result result) {
-        Optional.ofNullable(requests.remove(request)).ifPresent(response -> response.accept(result));
+        Optional.ofNullable(requests.remove(request))
+                .ifPresent(response -> response.accept(result));
     }
 
     void onApplied(Entry entry) {
@@ -199,7 +234,11 @@ final class SimLeadership {
     }
 
     private void respond(long request, Entry entry) {
-        respond(request, new Result(entry.content() instanceof Content.Decided c ? c.reply() : Payload.EMPTY, null));
+        respond(
+                request,
+                new Result(
+                        entry.content() instanceof Content.Decided c ? c.reply() : Payload.EMPTY,
+                        null));
     }
 
     void on(Message message) {
@@ -219,7 +258,10 @@ final class SimLeadership {
             replica.send(a.to(), other -> other.on(replica.host, a.message()));
         } else if (action instanceof LeaderAction.Accept a) {
             accepted.put(a.entry(), a.request());
-            if (world.rules.respondsBeforeCommit()) respond(a.request(), leader.replication().orElseThrow().log().entry(a.entry().index()));
+            if (world.rules.respondsBeforeCommit())
+                respond(
+                        a.request(),
+                        leader.replication().orElseThrow().log().entry(a.entry().index()));
         } else if (action instanceof LeaderAction.Reject a) {
             if (a.rejection() instanceof Rejection.Overloaded) world.count("overloaded");
             requests.remove(a.request());

@@ -1,45 +1,45 @@
 package io.ringfence.protocol.partition;
 
-import java.util.function.Consumer;
 import io.ringfence.protocol.Digest;
-import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.Founding;
-import java.util.HashSet;
-import java.util.HexFormat;
 import io.ringfence.protocol.Index;
-import java.util.List;
-import io.ringfence.protocol.message.Local;
-import io.ringfence.protocol.leader.ManagerMessage;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
-import java.util.Optional;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
-import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.replica.ReplicaRules;
-import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.Roster;
-import java.util.Set;
-import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.SnapshotSettings;
-import io.ringfence.protocol.replica.VolatileState;
-
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.leader.ManagerMessage;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.ReplicaDecision;
+import io.ringfence.protocol.replica.ReplicaRules;
+import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.protocol.replica.VolatileState;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** One run of a partition's replica on a node. Its state machine is a position in the book. */
 final class SimReplica {
     static final Follower.Times TIMES = new Follower.Times(600, 0);
-    static final SnapshotSettings SNAPSHOTS = new SnapshotSettings(40, 0, 20, 10, 1 << 20, 1 << 20, 2, 300);
+    static final SnapshotSettings SNAPSHOTS =
+            new SnapshotSettings(40, 0, 20, 10, 1 << 20, 1 << 20, 2, 300);
     private static final Program PROGRAM = new Program(false, 1, EntryEffects.TRACKING_FORMAT);
 
     /** What survives a crash. A snapshot has one chunk, whose content is its id. */
@@ -88,9 +88,11 @@ final class SimReplica {
 
     /** The action is dropped if this replica has stopped by then. */
     void later(long millis, Runnable action) {
-        host.later(millis, () -> {
-            if (isRunning()) action.run();
-        });
+        host.later(
+                millis,
+                () -> {
+                    if (isRunning()) action.run();
+                });
     }
 
     void tick(Local.Tick tick) {
@@ -101,7 +103,10 @@ final class SimReplica {
     /** Sends something to the replica that runs on that node when it arrives. */
     void send(ReplicaId to, Consumer<SimReplica> arrival) {
         SimHost other = world.hosts.get(to.name());
-        world.send(host, other, () -> Optional.ofNullable(other.replicas.get(partition)).ifPresent(arrival));
+        world.send(
+                host,
+                other,
+                () -> Optional.ofNullable(other.replicas.get(partition)).ifPresent(arrival));
     }
 
     void on(SimHost sender, Message message) {
@@ -109,15 +114,22 @@ final class SimReplica {
         ReplicaDecision decision = rules.on(disk.state, volatileState, message);
         List<Event> events = decision.events();
         boolean torn = host.crashesInWrite && !events.isEmpty();
-        disk.state = ReplicaRules.fold(disk.state, torn ? events.subList(0, world.chance.nextInt(events.size() + 1)) : events);
+        disk.state =
+                ReplicaRules.fold(
+                        disk.state,
+                        torn ? events.subList(0, world.chance.nextInt(events.size() + 1)) : events);
         if (torn) {
             host.crash();
             return;
         }
-        if (events.stream().anyMatch(Event.SnapshotInstalled.class::isInstance)) world.count("snapshots installed");
+        if (events.stream().anyMatch(Event.SnapshotInstalled.class::isInstance))
+            world.count("snapshots installed");
         boolean unasked = message instanceof Local || message instanceof SnapshotChunkMessage;
         for (Action action : decision.actions()) {
-            if (action instanceof Action.Reply a) reply(unasked ? a.response().leader().replica() : ReplicaId.of(sender.name), a.response());
+            if (action instanceof Action.Reply a)
+                reply(
+                        unasked ? a.response().leader().replica() : ReplicaId.of(sender.name),
+                        a.response());
             else perform(action);
         }
         leadership.afterReplica();
@@ -133,8 +145,10 @@ final class SimReplica {
         else if (action instanceof Action.Apply a) apply(a.commitIndex());
         else if (action instanceof Action.Reset) applied = 0;
         else if (action instanceof Action.Restore a) applied = a.snapshot().index().value();
-        else if (action instanceof Action.ReportCritical a) SimWorld.require(false, "nothing is critical", partition, a.sentence());
-        else if (!(action instanceof Action.Report || action instanceof Action.ReportDiscarded)) performOnStore(action);
+        else if (action instanceof Action.ReportCritical a)
+            SimWorld.require(false, "nothing is critical", partition, a.sentence());
+        else if (!(action instanceof Action.Report || action instanceof Action.ReportDiscarded))
+            performOnStore(action);
     }
 
     private void apply(Index commit) {
@@ -154,11 +168,14 @@ final class SimReplica {
             disk.snapshots.add(taken.id());
             tell(new Local.SnapshotWritten(taken));
         } else if (action instanceof Action.DropChunks a) {
-            disk.snapshots.removeIf(id -> !id.index().isAfter(a.upTo()) && !a.except().contains(id));
+            disk.snapshots.removeIf(
+                    id -> !id.index().isAfter(a.upTo()) && !a.except().contains(id));
         } else if (action instanceof Action.DropSnapshot a) {
             disk.snapshots.remove(a.snapshot());
         } else if (action instanceof Action.FindChunks a) {
-            tell(new Local.ChunksFound(a.snapshot().id(), disk.snapshots.contains(a.snapshot().id()) ? 1 : 0));
+            tell(
+                    new Local.ChunksFound(
+                            a.snapshot().id(), disk.snapshots.contains(a.snapshot().id()) ? 1 : 0));
         } else if (action instanceof Action.SendChunkMessage a) {
             send(a.to(), other -> other.on(host, a.message()));
         } else if (action instanceof Action.SendChunk a) {
@@ -169,15 +186,22 @@ final class SimReplica {
             tell(new Local.ChunkStored(a.snapshot(), a.chunk()));
         } else {
             SnapshotId id = ((Action.CheckSnapshot) action).snapshot().id();
-            tell(new Local.SnapshotChecked(id, disk.snapshots.contains(id) ? Optional.empty() : Optional.of("missing")));
+            tell(
+                    new Local.SnapshotChecked(
+                            id,
+                            disk.snapshots.contains(id)
+                                    ? Optional.empty()
+                                    : Optional.of("missing")));
         }
     }
 
     private Message chunk(SnapshotChunkMessage.FetchChunk m) {
         ReplicaId here = disk.state.replica();
         return disk.snapshots.contains(m.snapshot())
-                ? new SnapshotChunkMessage.ChunkFetched(here, m.term(), m.leader(), m.snapshot(), m.chunk(), Payload.utf8("s"))
-                : new SnapshotChunkMessage.ChunkRefused(here, m.term(), m.leader(), m.snapshot(), m.chunk(), "missing");
+                ? new SnapshotChunkMessage.ChunkFetched(
+                        here, m.term(), m.leader(), m.snapshot(), m.chunk(), Payload.utf8("s"))
+                : new SnapshotChunkMessage.ChunkRefused(
+                        here, m.term(), m.leader(), m.snapshot(), m.chunk(), "missing");
     }
 
     private void tell(Local result) {
@@ -191,7 +215,11 @@ final class SimReplica {
     /** The members as of that entry. */
     NamedMembers members(long index) {
         Founding founding = disk.state.founding().orElseThrow();
-        return disk.state.log().memberHistory().namedMembers(founding, Index.of(index)).orElse(new NamedMembers(Members.of(founding), EntryId.ZERO));
+        return disk.state
+                .log()
+                .memberHistory()
+                .namedMembers(founding, Index.of(index))
+                .orElse(new NamedMembers(Members.of(founding), EntryId.ZERO));
     }
 
     Members latestMembers() {

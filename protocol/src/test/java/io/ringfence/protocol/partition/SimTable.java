@@ -1,9 +1,9 @@
 package io.ringfence.protocol.partition;
 
 import java.util.ArrayList;
-import java.util.function.Consumer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The placement table with its real rules. It stands for a group, which the simulation of groups
@@ -28,7 +28,10 @@ final class SimTable {
 
     /** What a node may find after a restart, before its replica of the table has caught up. */
     Placement firstRows() {
-        return history.stream().filter(table -> !table.rows().isEmpty()).findFirst().orElse(Placement.EMPTY);
+        return history.stream()
+                .filter(table -> !table.rows().isEmpty())
+                .findFirst()
+                .orElse(Placement.EMPTY);
     }
 
     Placement anyEarlier() {
@@ -49,12 +52,14 @@ final class SimTable {
     /** The outcome is empty after a timeout, and the change may still be made after that. */
     void submit(SimHost from, PlacementChange change, Consumer<Optional<Placement>> outcome) {
         Consumer<Optional<Placement>> once = from.once(TIMEOUT_MILLIS, outcome);
-        world.after(delay(), () -> {
-            if (!serves() || from.isolated) return;
-            apply(change);
-            Placement result = now();
-            world.after(delay(), () -> once.accept(Optional.of(result)));
-        });
+        world.after(
+                delay(),
+                () -> {
+                    if (!serves() || from.isolated) return;
+                    apply(change);
+                    Placement result = now();
+                    world.after(delay(), () -> once.accept(Optional.of(result)));
+                });
     }
 
     private long delay() {

@@ -34,7 +34,10 @@ final class SimWorld {
     int lossPercent;
     long nowMillis = 1;
 
-    private final Queue<Scheduled> agenda = new PriorityQueue<>(Comparator.comparingLong(Scheduled::atMillis).thenComparingLong(Scheduled::number));
+    private final Queue<Scheduled> agenda =
+            new PriorityQueue<>(
+                    Comparator.comparingLong(Scheduled::atMillis)
+                            .thenComparingLong(Scheduled::number));
     private long numbers;
 
     SimWorld(long seed, int partitions, Rules rules) {

@@ -188,8 +188,10 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             return new ClientWire.WatchRequest(
                     pending.id(), request.payload(), withinMillis, gatewayAdapter);
         }
-        if (request.kind() == ClientRequest.Kind.MARK || request.kind() == ClientRequest.Kind.MEMBERS) {
-            return new ClientWire.PartitionRequest(pending.id(), request.isWrite(), withinMillis, gatewayAdapter);
+        if (request.kind() == ClientRequest.Kind.MARK
+                || request.kind() == ClientRequest.Kind.MEMBERS) {
+            return new ClientWire.PartitionRequest(
+                    pending.id(), request.isWrite(), withinMillis, gatewayAdapter);
         }
         if (!request.consistency().equals(Consistency.LINEARIZABLE)) {
             return new ClientWire.ReadRequest(

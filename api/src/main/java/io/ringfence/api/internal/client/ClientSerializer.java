@@ -151,7 +151,11 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     .setReplyTo(refs.text(m.replyTo()));
         }
         if (message instanceof ClientWire.PartitionRequest m) {
-            return ClientProto.AskedOfPartition.newBuilder().setId(m.id()).setTakesSnapshot(m.takesSnapshot()).setWithinMillis(m.withinMillis()).setReplyTo(refs.text(m.replyTo()));
+            return ClientProto.AskedOfPartition.newBuilder()
+                    .setId(m.id())
+                    .setTakesSnapshot(m.takesSnapshot())
+                    .setWithinMillis(m.withinMillis())
+                    .setReplyTo(refs.text(m.replyTo()));
         }
         throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
     }
@@ -258,7 +262,8 @@ public final class ClientSerializer extends SerializerWithStringManifest {
 
     private ClientWire.PartitionRequest request(ClientProto.AskedOfPartition r) {
         ProtoValues.present(r.hasId() && r.hasWithinMillis() && r.hasReplyTo());
-        return new ClientWire.PartitionRequest(r.getId(), r.getTakesSnapshot(), r.getWithinMillis(), refs.ref(r.getReplyTo()));
+        return new ClientWire.PartitionRequest(
+                r.getId(), r.getTakesSnapshot(), r.getWithinMillis(), refs.ref(r.getReplyTo()));
     }
 
     private ClientWire.WatchRequest request(ClientProto.AskedToWatch r) {

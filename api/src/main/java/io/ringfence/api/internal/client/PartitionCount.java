@@ -1,14 +1,14 @@
 package io.ringfence.api.internal.client;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import io.ringfence.api.Consistency;
-import java.time.Duration;
-import java.util.concurrent.Executor;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,13 +17,15 @@ import java.util.concurrent.TimeUnit;
  */
 final class PartitionCount {
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
-    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Executor AFTER_A_PAUSE =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     private final String group;
     private final Requester<?, ?> table;
 
     /** The attempt that all callers share, or the one that succeeded. */
-    private volatile CompletableFuture<Outcome<Integer>> attempt = CompletableFuture.completedFuture(notYet("it was not asked"));
+    private volatile CompletableFuture<Outcome<Integer>> attempt =
+            CompletableFuture.completedFuture(notYet("it was not asked"));
 
     PartitionCount(String group, Requester<?, ?> table) {
         this.group = group;
@@ -37,7 +39,11 @@ final class PartitionCount {
         Outcome<Integer> late = known.getNow(notYet("no node has responded"));
         return table.callbacks()
                 .until(deadline, current().copy(), late)
-                .thenCompose(outcome -> isWorthRetrying(outcome, deadline) ? within(deadline) : CompletableFuture.completedFuture(outcome));
+                .thenCompose(
+                        outcome ->
+                                isWorthRetrying(outcome, deadline)
+                                        ? within(deadline)
+                                        : CompletableFuture.completedFuture(outcome));
     }
 
     private boolean isWorthRetrying(Outcome<Integer> outcome, Deadline deadline) {
@@ -49,31 +55,40 @@ final class PartitionCount {
 
     private synchronized CompletableFuture<Outcome<Integer>> current() {
         if (attempt.isDone() && !(attempt.join() instanceof Outcome.Done<Integer>)) {
-            attempt = table.queryRaw(Partition.COUNT_QUERY, Consistency.LOCAL, ATTEMPT)
-                    .thenApply(this::count)
-                    .thenCompose(this::paced)
-                    .toCompletableFuture();
+            attempt =
+                    table.queryRaw(Partition.COUNT_QUERY, Consistency.LOCAL, ATTEMPT)
+                            .thenApply(this::count)
+                            .thenCompose(this::paced)
+                            .toCompletableFuture();
         }
         return attempt;
     }
 
     private CompletionStage<Outcome<Integer>> paced(Outcome<Integer> outcome) {
-        if (outcome instanceof Outcome.Done<Integer>) return CompletableFuture.completedFuture(outcome);
-        return table.callbacks().deliver(CompletableFuture.supplyAsync(() -> outcome, AFTER_A_PAUSE));
+        if (outcome instanceof Outcome.Done<Integer>)
+            return CompletableFuture.completedFuture(outcome);
+        return table.callbacks()
+                .deliver(CompletableFuture.supplyAsync(() -> outcome, AFTER_A_PAUSE));
     }
 
     private Outcome<Integer> count(Outcome<Payload> outcome) {
         if (outcome instanceof Outcome.Done<Payload> done && done.result().size() == 1) {
             int count = done.result().byteAt(0);
-            return count == 0 ? notYet("not all initial nodes have started") : new Outcome.Done<>(count, done.at());
+            return count == 0
+                    ? notYet("not all initial nodes have started")
+                    : new Outcome.Done<>(count, done.at());
         }
-        if (outcome instanceof Outcome.Rejected<Payload> rejected && !(rejected.rejection() instanceof Rejection.Failed)) {
+        if (outcome instanceof Outcome.Rejected<Payload> rejected
+                && !(rejected.rejection() instanceof Rejection.Failed)) {
             return notYet(rejected.rejection().reason());
         }
-        return new Outcome.Rejected<>(new Rejection.BadRequest("the group " + group + " has no partitions: use RingfenceClient.group"));
+        return new Outcome.Rejected<>(
+                new Rejection.BadRequest(
+                        "the group " + group + " has no partitions: use RingfenceClient.group"));
     }
 
     private static Outcome<Integer> notYet(String why) {
-        return new Outcome.Rejected<>(new Rejection.NotServing("the number of partitions is not known yet: " + why));
+        return new Outcome.Rejected<>(
+                new Rejection.NotServing("the number of partitions is not known yet: " + why));
     }
 }

@@ -2,32 +2,32 @@ package io.ringfence.api.internal.client;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import java.util.concurrent.atomic.AtomicInteger;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.ringfence.api.Codec;
+import io.ringfence.api.Consistency;
+import io.ringfence.api.GroupClient;
+import io.ringfence.api.GroupMessage;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.PartitionedClient;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Metadata;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import io.ringfence.api.Consistency;
-import java.time.Duration;
-import io.ringfence.api.internal.FailureText;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import io.ringfence.api.GroupClient;
-import io.ringfence.api.GroupMessage;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import io.ringfence.protocol.effects.Metadata;
-import java.util.Objects;
-import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.Partition;
-import io.ringfence.api.PartitionedClient;
-import io.ringfence.protocol.Rejection;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
-import akka.actor.typed.Props;
 /**
  * Sends each request to the client of its key's partition. Those clients find their leaders by
  * asking the nodes, so there is no routing table that could be stale.
@@ -47,7 +47,12 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
     private final Map<Integer, SessionRequester<C, R>> sessions = new ConcurrentHashMap<>();
     private final ActorRef<GroupMessage<C, R>> ref;
 
-    public PartitionRouter(ActorSystem<?> system, String group, Codec<C, R> codec, Function<? super C, String> key, int commandBytesMax) {
+    public PartitionRouter(
+            ActorSystem<?> system,
+            String group,
+            Codec<C, R> codec,
+            Function<? super C, String> key,
+            int commandBytesMax) {
         this.system = system;
         this.group = group;
         this.codec = codec;
@@ -55,7 +60,11 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
         this.commandBytesMax = commandBytesMax;
         this.table = ServiceClient.start(system, group, suffix, codec, commandBytesMax);
         this.count = new PartitionCount(group, table.requester());
-        this.ref = system.systemActorOf(Behaviors.receiveMessage(this::onMessage), "ringfence-partitioned-" + group + suffix, Props.empty());
+        this.ref =
+                system.systemActorOf(
+                        Behaviors.receiveMessage(this::onMessage),
+                        "ringfence-partitioned-" + group + suffix,
+                        Props.empty());
     }
 
     private Behavior<GroupMessage<C, R>> onMessage(GroupMessage<C, R> message) {
@@ -64,7 +73,11 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
         } else if (message instanceof GroupMessage.Query<C, R> m) {
             query(m.query(), m.consistency(), m.within()).thenAccept(m.replyTo()::tell);
         } else if (message instanceof GroupMessage.Watch<C, R> m) {
-            m.replyTo().tell(new Outcome.Rejected<>(new Rejection.BadRequest("a watch belongs to one partition: use forKey")));
+            m.replyTo()
+                    .tell(
+                            new Outcome.Rejected<>(
+                                    new Rejection.BadRequest(
+                                            "a watch belongs to one partition: use forKey")));
         } else {
             table.ref().tell(message);
         }
@@ -75,49 +88,72 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
     public ServiceClient<C, R> partition(int number) {
         ServiceClient<C, R> known = clients.get(number);
         if (known != null) return known;
-        return clients.computeIfAbsent(number, n -> ServiceClient.start(system, Partition.name(group, n), suffix, codec, commandBytesMax));
+        return clients.computeIfAbsent(
+                number,
+                n ->
+                        ServiceClient.start(
+                                system, Partition.name(group, n), suffix, codec, commandBytesMax));
     }
 
     @Override
-    public CompletionStage<Outcome<R>> submit(C command, Map<String, String> metadata, Duration within) {
+    public CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
         Deadline deadline = Deadline.after(within);
-        return Submissions.UNOBSERVED.submit(command, metadata, all -> submit(command, all, deadline));
+        return Submissions.UNOBSERVED.submit(
+                command, metadata, all -> submit(command, all, deadline));
     }
 
     /** For a command that is already observed, and has spent some of its time. */
     public CompletionStage<Outcome<R>> submit(C command, Metadata metadata, Deadline deadline) {
-        return routed(command, deadline, number -> {
-            SessionRequester<C, R> used = session(number);
-            return used.submit(command, metadata, deadline).thenCompose(outcome -> {
-                if (!SessionRequester.hasExpired(outcome)) return CompletableFuture.completedFuture(outcome);
-                sessions.remove(number, used);
-                return session(number).submit(command, metadata, deadline);
-            });
-        });
+        return routed(
+                command,
+                deadline,
+                number -> {
+                    SessionRequester<C, R> used = session(number);
+                    return used.submit(command, metadata, deadline)
+                            .thenCompose(
+                                    outcome -> {
+                                        if (!SessionRequester.hasExpired(outcome))
+                                            return CompletableFuture.completedFuture(outcome);
+                                        sessions.remove(number, used);
+                                        return session(number).submit(command, metadata, deadline);
+                                    });
+                });
     }
 
     private SessionRequester<C, R> session(int number) {
         SessionRequester<C, R> known = sessions.get(number);
-        return known != null ? known : sessions.computeIfAbsent(number, n -> partition(n).session());
+        return known != null
+                ? known
+                : sessions.computeIfAbsent(number, n -> partition(n).session());
     }
 
     @Override
     public CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within) {
         Deadline deadline = Deadline.after(within);
-        return routed(query, deadline, number -> partition(number).query(query, consistency, deadline.left()));
+        return routed(
+                query,
+                deadline,
+                number -> partition(number).query(query, consistency, deadline.left()));
     }
 
-    private CompletionStage<Outcome<R>> routed(C request, Deadline deadline, IntFunction<CompletionStage<Outcome<R>>> send) {
+    private CompletionStage<Outcome<R>> routed(
+            C request, Deadline deadline, IntFunction<CompletionStage<Outcome<R>>> send) {
         String its;
         try {
             its = Objects.requireNonNull(key.apply(request), "the key is null");
         } catch (RuntimeException e) {
-            return Requester.rejected(new Rejection.BadRequest("the request has no key: " + FailureText.part(e)));
+            return Requester.rejected(
+                    new Rejection.BadRequest("the request has no key: " + FailureText.part(e)));
         }
-        return count.within(deadline).thenCompose(known ->
-                known instanceof Outcome.Done<Integer> done
-                        ? unlessStopping(() -> send.apply(Partition.of(its, done.result())))
-                        : CompletableFuture.completedFuture(Requester.notDone(known)));
+        return count.within(deadline)
+                .thenCompose(
+                        known ->
+                                known instanceof Outcome.Done<Integer> done
+                                        ? unlessStopping(
+                                                () -> send.apply(Partition.of(its, done.result())))
+                                        : CompletableFuture.completedFuture(
+                                                Requester.notDone(known)));
     }
 
     /** An actor system that is terminating starts no more actors. */
@@ -125,37 +161,59 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
         try {
             return send.get();
         } catch (IllegalStateException e) {
-            return Requester.rejected(new Rejection.NotServing("this node stops: " + e.getMessage()));
+            return Requester.rejected(
+                    new Rejection.NotServing("this node stops: " + e.getMessage()));
         }
     }
 
     @Override
     public CompletionStage<List<Outcome<R>>> queryAll(C query, Duration within) {
         Deadline deadline = Deadline.after(within);
-        return count.within(deadline).thenCompose(known -> {
-            if (!(known instanceof Outcome.Done<Integer> done)) {
-                return CompletableFuture.completedFuture(List.of(Requester.notDone(known)));
-            }
-            return all(done.result(), n -> unlessStopping(() -> partition(n).query(query, deadline.left())));
-        });
+        return count.within(deadline)
+                .thenCompose(
+                        known -> {
+                            if (!(known instanceof Outcome.Done<Integer> done)) {
+                                return CompletableFuture.completedFuture(
+                                        List.of(Requester.notDone(known)));
+                            }
+                            return all(
+                                    done.result(),
+                                    n ->
+                                            unlessStopping(
+                                                    () ->
+                                                            partition(n)
+                                                                    .query(
+                                                                            query,
+                                                                            deadline.left())));
+                        });
     }
 
     /** The results of one request to each of that many partitions, in order. */
-    public static <T> CompletionStage<List<T>> all(int count, IntFunction<CompletionStage<T>> request) {
-        List<CompletableFuture<T>> each = IntStream.range(0, count).mapToObj(request).map(CompletionStage::toCompletableFuture).toList();
+    public static <T> CompletionStage<List<T>> all(
+            int count, IntFunction<CompletionStage<T>> request) {
+        List<CompletableFuture<T>> each =
+                IntStream.range(0, count)
+                        .mapToObj(request)
+                        .map(CompletionStage::toCompletableFuture)
+                        .toList();
         return CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> each.stream().map(CompletableFuture::join).toList());
     }
 
     @Override
     public CompletionStage<GroupClient<C, R>> forKey(String its, Duration within) {
-        return count.within(Deadline.after(within)).thenApply(known -> partition(Partition.of(its, known.orElseThrow())));
+        return count.within(Deadline.after(within))
+                .thenApply(known -> partition(Partition.of(its, known.orElseThrow())));
     }
 
     @Override
     public CompletionStage<List<GroupClient<C, R>>> partitions(Duration within) {
         return count.within(Deadline.after(within))
-                .thenApply(known -> IntStream.range(0, known.orElseThrow()).<GroupClient<C, R>>mapToObj(this::partition).toList());
+                .thenApply(
+                        known ->
+                                IntStream.range(0, known.orElseThrow())
+                                        .<GroupClient<C, R>>mapToObj(this::partition)
+                                        .toList());
     }
 
     @Override

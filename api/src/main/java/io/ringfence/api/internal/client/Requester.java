@@ -174,11 +174,19 @@ public final class Requester<C, R> {
     }
 
     /** Sends a command that is already encoded. */
-    public CompletionStage<Outcome<Payload>> submitRaw(Payload command, Metadata metadata, Duration within) {
-        return send(Kind.COMMAND, command, Optional.empty(), Consistency.LINEARIZABLE, metadata, within);
+    public CompletionStage<Outcome<Payload>> submitRaw(
+            Payload command, Metadata metadata, Duration within) {
+        return send(
+                Kind.COMMAND,
+                command,
+                Optional.empty(),
+                Consistency.LINEARIZABLE,
+                metadata,
+                within);
     }
 
-    CompletionStage<Outcome<Payload>> queryRaw(Payload query, Consistency consistency, Duration within) {
+    CompletionStage<Outcome<Payload>> queryRaw(
+            Payload query, Consistency consistency, Duration within) {
         return send(Kind.QUERY, query, Optional.empty(), consistency, Metadata.NONE, within);
     }
 

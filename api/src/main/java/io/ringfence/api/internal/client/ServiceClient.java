@@ -1,36 +1,48 @@
 package io.ringfence.api.internal.client;
 
+import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.stream.javadsl.Source;
+import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
 import io.ringfence.api.Codec;
-import java.util.concurrent.CompletionStage;
 import io.ringfence.api.Consistency;
-import java.time.Duration;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.GroupMessage;
-import io.ringfence.protocol.Index;
-import java.util.Map;
-import akka.NotUsed;
 import io.ringfence.api.Outcome;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ServingState;
-import akka.stream.javadsl.Source;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
-import akka.actor.typed.Props;
-import io.ringfence.api.Change;
 /** The client of a group that needs no replica on its own node. */
-public record ServiceClient<C, R>(Requester<C, R> requester, ActorRef<GroupMessage<C, R>> ref) implements GroupClient<C, R> {
+public record ServiceClient<C, R>(Requester<C, R> requester, ActorRef<GroupMessage<C, R>> ref)
+        implements GroupClient<C, R> {
     /**
      * @param suffix distinguishes the actors of several clients of one group by a dot, which no
      *     group name contains
      */
-    public static <C, R> ServiceClient<C, R> start(ActorSystem<?> system, String group, String suffix, Codec<C, R> codec, int commandBytesMax) {
+    public static <C, R> ServiceClient<C, R> start(
+            ActorSystem<?> system,
+            String group,
+            String suffix,
+            Codec<C, R> codec,
+            int commandBytesMax) {
         String actor = "ringfence-client-" + group + suffix;
         Requester<C, R> requester = ClientActor.start(system, actor, group, codec, commandBytesMax);
         Behavior<GroupMessage<C, R>> behavior =
-                GroupBehavior.create(requester, (context, subscriber) -> context.spawnAnonymous(ServingWatcher.create(requester, subscriber)));
-        return new ServiceClient<>(requester, system.systemActorOf(behavior, "ringfence-group-" + group + suffix, Props.empty()));
+                GroupBehavior.create(
+                        requester,
+                        (context, subscriber) ->
+                                context.spawnAnonymous(
+                                        ServingWatcher.create(requester, subscriber)));
+        return new ServiceClient<>(
+                requester,
+                system.systemActorOf(behavior, "ringfence-group-" + group + suffix, Props.empty()));
     }
 
     @Override
@@ -39,7 +51,8 @@ public record ServiceClient<C, R>(Requester<C, R> requester, ActorRef<GroupMessa
     }
 
     @Override
-    public CompletionStage<Outcome<R>> submit(C command, Map<String, String> metadata, Duration within) {
+    public CompletionStage<Outcome<R>> submit(
+            C command, Map<String, String> metadata, Duration within) {
         return requester.submit(command, metadata, within);
     }
 

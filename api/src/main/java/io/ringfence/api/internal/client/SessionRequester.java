@@ -83,7 +83,8 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
 
     /** If the session has expired, the command was not applied, and another session may retry. */
     public static boolean hasExpired(Outcome<?> outcome) {
-        return outcome instanceof Outcome.Rejected<?> rejected && rejected.rejection() instanceof Rejection.SessionExpired;
+        return outcome instanceof Outcome.Rejected<?> rejected
+                && rejected.rejection() instanceof Rejection.SessionExpired;
     }
 
     /** A copy of the opening would stay attached to it after its timeout, for up to a day. */

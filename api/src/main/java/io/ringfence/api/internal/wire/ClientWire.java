@@ -112,7 +112,9 @@ public sealed interface ClientWire {
      *
      * @param takesSnapshot whether it requests a snapshot, instead of the members
      */
-    record PartitionRequest(long id, boolean takesSnapshot, long withinMillis, ActorRef<ToService> replyTo) implements Request {}
+    record PartitionRequest(
+            long id, boolean takesSnapshot, long withinMillis, ActorRef<ToService> replyTo)
+            implements Request {}
 
     /** A long poll on the node. {@link WatchFormat} encodes what is watched. */
     record WatchRequest(long id, Payload watch, long withinMillis, ActorRef<ToService> replyTo)

@@ -1,9 +1,7 @@
 package io.ringfence.app.command.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
@@ -13,15 +11,12 @@ import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.internal.client.Deadline;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
-import io.ringfence.internal.client.HttpStream;
 import io.ringfence.internal.client.Result;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.EntryId;
-import java.io.DataInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.FileSystemException;
@@ -29,11 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -50,7 +41,10 @@ public final class BackupCommand extends ClientCommand {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final int FORBIDDEN = 403;
 
-    @Parameters(paramLabel = "FILE", description = "Where to save it. For a group with partitions, a new or empty directory.")
+    @Parameters(
+            paramLabel = "FILE",
+            description =
+                    "Where to save it. For a group with partitions, a new or empty directory.")
     private Path file;
 
     @Override
@@ -60,7 +54,9 @@ public final class BackupCommand extends ClientCommand {
             throw new CommandFailure(Exit.USAGE, file + " is a directory: name a file in it");
         }
         Destination to = new Destination(file);
-        BackupDownload download = new BackupDownload(client(), console, total -> console.progress("MB saved", total)::at);
+        BackupDownload download =
+                new BackupDownload(
+                        client(), console, total -> console.progress("MB saved", total)::at);
         try {
             // Opens the destination first, so that a wrong path causes no snapshot.
             BackupHeader saved = to.write(out -> download.save(requestSnapshot(), out));
@@ -73,7 +69,10 @@ public final class BackupCommand extends ClientCommand {
 
     /** Only such a group has the route, which the token need not be allowed to read. */
     private boolean hasPartitions() {
-        return client().outcomeOf(client().request("/v1/partitions")).response().filter(found -> found.isOk() || found.status() == FORBIDDEN).isPresent();
+        return client().outcomeOf(client().request("/v1/partitions"))
+                .response()
+                .filter(found -> found.isOk() || found.status() == FORBIDDEN)
+                .isPresent();
     }
 
     private long requestSnapshot() throws InterruptedException {

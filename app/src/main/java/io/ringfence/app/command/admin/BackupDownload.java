@@ -1,48 +1,24 @@
 package io.ringfence.app.command.admin;
 
+import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.BackupSet;
+import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.internal.client.Deadline;
+import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.internal.client.HttpStream;
+import io.ringfence.persistence.BackupHeader;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
-import com.fasterxml.jackson.databind.node.MissingNode;
-import java.util.concurrent.Future;
-import io.ringfence.app.command.support.Table;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Command;
-import java.util.concurrent.TimeUnit;
-import java.util.Optional;
-import java.util.HexFormat;
-import java.time.Duration;
-import java.security.NoSuchAlgorithmException;
-import java.security.MessageDigest;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.nio.file.FileSystemException;
-import java.io.PrintStream;
-import java.io.OutputStream;
-import java.io.InputStream;
-import java.io.IOException;
-import java.io.FileOutputStream;
-import java.io.DataInputStream;
-import io.ringfence.protocol.EntryId;
-import io.ringfence.persistence.StartupException;
-import io.ringfence.persistence.BackupHeader;
-import io.ringfence.internal.client.Result;
-import io.ringfence.internal.client.HttpStream;
-import io.ringfence.internal.client.HttpResponse;
-import io.ringfence.internal.client.HttpRequest;
-import io.ringfence.internal.client.Deadline;
-import io.ringfence.fence.internal.DurableFile;
-import io.ringfence.app.command.support.NodeCalls;
-import io.ringfence.app.command.support.Json;
-import io.ringfence.app.command.support.Exit;
-import io.ringfence.app.command.support.CommandFailure;
-import io.ringfence.app.command.support.ClientCommand;
-import io.ringfence.app.command.Console;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 /**
  * Fetches one snapshot from a node, and checks it.
  *
@@ -63,7 +39,8 @@ record BackupDownload(NodeCalls client, Console console, LongFunction<LongConsum
                 Optional<HttpResponse> refusal = response.errorResponse();
                 if (refusal.isEmpty()) return save(response.body(IDLE_TIMEOUT), out);
                 String detail = NodeCalls.detail(refusal.get());
-                if (refusal.get().status() != UNAVAILABLE || end.isOver()) throw new IOException(detail);
+                if (refusal.get().status() != UNAVAILABLE || end.isOver())
+                    throw new IOException(detail);
                 console.err().println(detail);
             }
         }

@@ -1,51 +1,29 @@
 package io.ringfence.app.command.admin;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.app.command.support.Table;
+import io.ringfence.internal.client.Deadline;
+import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.internal.client.Result;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-
-import com.fasterxml.jackson.databind.node.MissingNode;
-import java.util.concurrent.Future;
-import io.ringfence.app.command.support.Table;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Command;
-import java.util.concurrent.TimeUnit;
-import java.util.Optional;
-import java.util.HexFormat;
-import java.time.Duration;
-import java.security.NoSuchAlgorithmException;
-import java.security.MessageDigest;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.nio.file.FileSystemException;
-import java.io.PrintStream;
-import java.io.OutputStream;
-import java.io.InputStream;
-import java.io.IOException;
-import java.io.FileOutputStream;
-import java.io.DataInputStream;
-import io.ringfence.protocol.EntryId;
-import io.ringfence.persistence.StartupException;
-import io.ringfence.persistence.BackupHeader;
-import io.ringfence.internal.client.Result;
-import io.ringfence.internal.client.HttpStream;
-import io.ringfence.internal.client.HttpResponse;
-import io.ringfence.internal.client.HttpRequest;
-import io.ringfence.internal.client.Deadline;
-import io.ringfence.fence.internal.DurableFile;
-import io.ringfence.app.command.support.NodeCalls;
-import io.ringfence.app.command.support.Json;
-import io.ringfence.app.command.support.Exit;
-import io.ringfence.app.command.support.CommandFailure;
-import io.ringfence.app.command.support.ClientCommand;
-import io.ringfence.app.command.Console;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+
 /** Commands for a group with partitions. */
 public final class PartitionCommands {
     private static final int NOT_FOUND = 404;
@@ -55,7 +33,11 @@ public final class PartitionCommands {
     private static JsonNode send(NodeCalls client, HttpRequest request) {
         HttpResponse response = client.sendUnchecked(request);
         if (response.status() != NOT_FOUND) return Json.of(NodeCalls.requireSuccess(response));
-        throw new CommandFailure(Exit.REJECTED, "the group at " + client.url() + " has no partitions: name another with --url URL/groups/NAME");
+        throw new CommandFailure(
+                Exit.REJECTED,
+                "the group at "
+                        + client.url()
+                        + " has no partitions: name another with --url URL/groups/NAME");
     }
 
     private static Stream<JsonNode> items(JsonNode array) {
@@ -72,15 +54,23 @@ public final class PartitionCommands {
         if (!move.isObject()) return "";
         String text = move.path("from").asText() + " to " + move.path("to").asText();
         for (JsonNode replica : row.path("replicas")) {
-            boolean receives = replica.path("node").equals(move.path("to")) && replica.path("receivedPercent").isNumber();
+            boolean receives =
+                    replica.path("node").equals(move.path("to"))
+                            && replica.path("receivedPercent").isNumber();
             if (receives) return text + ", " + replica.path("receivedPercent") + " %";
         }
         return text;
     }
 
-    @Command(name = "partitions", description = "Shows where the partitions are, their moves, and the messages that wait.")
+    @Command(
+            name = "partitions",
+            description =
+                    "Shows where the partitions are, their moves, and the messages that wait.")
     public static final class Show extends ClientCommand {
-        @Option(names = "--key", paramLabel = "KEY", description = "Only the partition of this key.")
+        @Option(
+                names = "--key",
+                paramLabel = "KEY",
+                description = "Only the partition of this key.")
         private String key;
 
         @Override
@@ -98,27 +88,60 @@ public final class PartitionCommands {
         }
 
         private static Table nodes(JsonNode nodes) {
-            Table table = new Table(Table.text("NODE"), Table.text("ZONE"), Table.text("STATE"), Table.number("REPLICAS"), Table.number("LEADS"), Table.detail("URL"));
+            Table table =
+                    new Table(
+                            Table.text("NODE"),
+                            Table.text("ZONE"),
+                            Table.text("STATE"),
+                            Table.number("REPLICAS"),
+                            Table.number("LEADS"),
+                            Table.detail("URL"));
             for (JsonNode node : nodes) {
-                String state = (node.path("reachable").asBoolean() ? "up" : "down") + (node.path("draining").asBoolean() ? ", draining" : "");
-                table.row(node.path("node").asText(), node.path("zone").asText(), state, node.path("replicas"), node.path("leaders"), node.path("url").asText(""));
+                String state =
+                        (node.path("reachable").asBoolean() ? "up" : "down")
+                                + (node.path("draining").asBoolean() ? ", draining" : "");
+                table.row(
+                        node.path("node").asText(),
+                        node.path("zone").asText(),
+                        state,
+                        node.path("replicas"),
+                        node.path("leaders"),
+                        node.path("url").asText(""));
             }
             return table;
         }
 
         private static Table rows(JsonNode rows) {
-            Table table = new Table(Table.text("PARTITION"), Table.text("LEADER"), Table.text("NODES"), Table.number("MESSAGES"), Table.number("PARKED"), Table.detail("HELD UP BY"), Table.text("MOVING"));
+            Table table =
+                    new Table(
+                            Table.text("PARTITION"),
+                            Table.text("LEADER"),
+                            Table.text("NODES"),
+                            Table.number("MESSAGES"),
+                            Table.number("PARKED"),
+                            Table.detail("HELD UP BY"),
+                            Table.text("MOVING"));
             for (JsonNode row : rows) {
                 JsonNode messages = row.path("messages");
-                table.row(row.path("name").asText(), row.path("leader").asText("none"), joined(row.path("nodes")), messages.path("waiting"), messages.path("parked"), joined(messages.path("waitsFor")), move(row));
+                table.row(
+                        row.path("name").asText(),
+                        row.path("leader").asText("none"),
+                        joined(row.path("nodes")),
+                        messages.path("waiting"),
+                        messages.path("parked"),
+                        joined(messages.path("waitsFor")),
+                        move(row));
             }
             return table;
         }
     }
 
-    @Command(name = "drain", description = {
-        "Moves all partitions off a node, which may be down, and waits until it is empty.",
-        "The moves go on if you interrupt the command. Afterwards, see member remove."})
+    @Command(
+            name = "drain",
+            description = {
+                "Moves all partitions off a node, which may be down, and waits until it is empty.",
+                "The moves go on if you interrupt the command. Afterwards, see member remove."
+            })
     public static final class Drain extends ClientCommand {
         private static final Duration POLL = Duration.ofMillis(500);
         private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
@@ -138,7 +161,9 @@ public final class PartitionCommands {
             JsonNode accepted = send(client(), client().json("POST", "/v1/partitions/drain", body));
             if (cancel) return printResult(accepted, node + " is not draining");
             while (!isEmpty(placement())) TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
-            return printResult(((ObjectNode) accepted).put("replicas", 0), node + " is empty. Remove it with: ringfence member remove " + node);
+            return printResult(
+                    ((ObjectNode) accepted).put("replicas", 0),
+                    node + " is empty. Remove it with: ringfence member remove " + node);
         }
 
         /** The node that responds may restart, or have a table that is behind. */
@@ -148,8 +173,13 @@ public final class PartitionCommands {
             while (true) {
                 Result result = client().outcomeOf(request);
                 if (!result.isUnserved() || end.isOver()) {
-                    JsonNode all = Json.of(NodeCalls.requireSuccess(client().requireServed(request, result)));
-                    boolean behind = all.path("count").asInt() == 0 || (shown.isEmpty() && !own(all).path("draining").asBoolean());
+                    JsonNode all =
+                            Json.of(
+                                    NodeCalls.requireSuccess(
+                                            client().requireServed(request, result)));
+                    boolean behind =
+                            all.path("count").asInt() == 0
+                                    || (shown.isEmpty() && !own(all).path("draining").asBoolean());
                     if (!behind || end.isOver()) return all;
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
@@ -157,24 +187,43 @@ public final class PartitionCommands {
         }
 
         private JsonNode own(JsonNode all) {
-            return items(all.path("nodes")).filter(each -> each.path("node").asText().equals(node)).findFirst().orElse(MissingNode.getInstance());
+            return items(all.path("nodes"))
+                    .filter(each -> each.path("node").asText().equals(node))
+                    .findFirst()
+                    .orElse(MissingNode.getInstance());
         }
 
         private boolean isEmpty(JsonNode all) {
-            if (!own(all).path("draining").asBoolean()) throw new CommandFailure(Exit.REJECTED, node + " is no longer draining");
+            if (!own(all).path("draining").asBoolean())
+                throw new CommandFailure(Exit.REJECTED, node + " is no longer draining");
             int left = own(all).path("replicas").asInt();
             if (left == 0) return true;
-            String line = "replicas left on " + node + ": " + left + "; " + activity(all.path("partitions"));
+            String line =
+                    "replicas left on "
+                            + node
+                            + ": "
+                            + left
+                            + "; "
+                            + activity(all.path("partitions"));
             if (!line.equals(shown)) console.err().println(line);
             shown = line;
             return false;
         }
 
         private String activity(JsonNode rows) {
-            List<String> moves = items(rows).filter(row -> row.path("move").isObject()).map(row -> row.path("name").asText() + " from " + move(row)).toList();
+            List<String> moves =
+                    items(rows)
+                            .filter(row -> row.path("move").isObject())
+                            .map(row -> row.path("name").asText() + " from " + move(row))
+                            .toList();
             if (!moves.isEmpty()) return "moving " + String.join("; ", moves);
-            boolean placed = items(rows).flatMap(row -> items(row.path("nodes"))).anyMatch(each -> each.asText().equals(node));
-            return placed ? "waiting for a node with free heap, and for a majority of each partition" : "deleting";
+            boolean placed =
+                    items(rows)
+                            .flatMap(row -> items(row.path("nodes")))
+                            .anyMatch(each -> each.asText().equals(node));
+            return placed
+                    ? "waiting for a node with free heap, and for a majority of each partition"
+                    : "deleting";
         }
     }
 }

@@ -1,55 +1,30 @@
 package io.ringfence.app.command.admin;
 
-import java.util.ArrayList;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.BackupSet;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
+import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.app.command.support.Table;
+import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.StartupException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
-import java.net.URI;
-
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.concurrent.Future;
-import io.ringfence.app.command.support.Table;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Command;
 import java.util.concurrent.TimeUnit;
-import java.util.Optional;
-import java.util.HexFormat;
-import java.time.Duration;
-import java.security.NoSuchAlgorithmException;
-import java.security.MessageDigest;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.nio.file.FileSystemException;
-import java.io.PrintStream;
-import java.io.OutputStream;
-import java.io.InputStream;
-import java.io.IOException;
-import java.io.FileOutputStream;
-import java.io.DataInputStream;
-import io.ringfence.protocol.EntryId;
-import io.ringfence.persistence.StartupException;
-import io.ringfence.persistence.BackupHeader;
-import io.ringfence.internal.client.Result;
-import io.ringfence.internal.client.HttpStream;
-import io.ringfence.internal.client.HttpResponse;
-import io.ringfence.internal.client.HttpRequest;
-import io.ringfence.internal.client.Deadline;
-import io.ringfence.fence.internal.DurableFile;
-import io.ringfence.app.command.support.NodeCalls;
-import io.ringfence.app.command.support.Json;
-import io.ringfence.app.command.support.Exit;
-import io.ringfence.app.command.support.CommandFailure;
-import io.ringfence.app.command.support.ClientCommand;
-import io.ringfence.app.command.Console;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.stream.Stream;
+
 /** Saves all partitions of a group as one consistent {@link BackupSet}. */
 record PartitionsBackup(BackupCommand command, Path directory) {
     private static final int ATTEMPTS = 3;
@@ -72,24 +47,40 @@ record PartitionsBackup(BackupCommand command, Path directory) {
 
     /** An earlier backup could not be replaced in one step. */
     private void requireEmpty() throws IOException {
-        String wanted = "a group with partitions is saved to a new or empty directory, and " + directory;
-        if (Files.exists(directory) && !Files.isDirectory(directory)) throw new CommandFailure(Exit.USAGE, wanted + " is a file");
+        String wanted =
+                "a group with partitions is saved to a new or empty directory, and " + directory;
+        if (Files.exists(directory) && !Files.isDirectory(directory))
+            throw new CommandFailure(Exit.USAGE, wanted + " is a file");
         Files.createDirectories(directory);
         try (Stream<Path> files = Files.list(directory)) {
-            if (files.findAny().isPresent()) throw new CommandFailure(Exit.USAGE, wanted + " is not empty");
+            if (files.findAny().isPresent())
+                throw new CommandFailure(Exit.USAGE, wanted + " is not empty");
         }
     }
 
     private int saveOnce() throws IOException, InterruptedException {
         JsonNode marks = command.requestSnapshot("/v1/partitions/snapshot");
         List<BackupHeader> saved = fetchAll(marks.path("partitions"));
-        BackupSet set = new BackupSet(directory, marks.path("group").asText(), saved.stream().map(each -> each.chunks().digest()).toList());
+        BackupSet set =
+                new BackupSet(
+                        directory,
+                        marks.path("group").asText(),
+                        saved.stream().map(each -> each.chunks().digest()).toList());
         Optional<String> conflicts = set.conflicts();
-        if (conflicts.isPresent()) throw new IOException("the snapshots are of different moments: " + conflicts.get());
+        if (conflicts.isPresent())
+            throw new IOException("the snapshots are of different moments: " + conflicts.get());
         set.writeManifest();
         long bytes = saved.stream().mapToLong(each -> each.chunks().bytes()).sum();
-        JsonNode json = Json.object().put("group", set.group()).put("id", set.id()).put("partitions", saved.size()).put("bytes", bytes);
-        return command.printResult(json, "saved %d partitions of the group %s, %,d bytes, to %s".formatted(saved.size(), set.group(), bytes, directory));
+        JsonNode json =
+                Json.object()
+                        .put("group", set.group())
+                        .put("id", set.id())
+                        .put("partitions", saved.size())
+                        .put("bytes", bytes);
+        return command.printResult(
+                json,
+                "saved %d partitions of the group %s, %,d bytes, to %s"
+                        .formatted(saved.size(), set.group(), bytes, directory));
     }
 
     /** All at once, because a busy replica soon replaces a snapshot that nobody is reading. */
@@ -98,7 +89,8 @@ record PartitionsBackup(BackupCommand command, Path directory) {
         try {
             List<Future<BackupHeader>> pending = new ArrayList<>();
             marks.forEach(mark -> pending.add(threads.submit(() -> fetch(mark))));
-            Console.Progress progress = command.console.progress("partitions saved", pending.size());
+            Console.Progress progress =
+                    command.console.progress("partitions saved", pending.size());
             List<BackupHeader> saved = new ArrayList<>();
             for (Future<BackupHeader> each : pending) {
                 saved.add(each.get());
@@ -118,14 +110,27 @@ record PartitionsBackup(BackupCommand command, Path directory) {
     /** Any replica has the snapshot. */
     private BackupHeader fetch(JsonNode mark) throws IOException, InterruptedException {
         String name = mark.path("name").asText();
-        if (!name.matches("[A-Za-z0-9_-]+")) throw new IOException("the node has named an invalid partition");
-        IOException failure = new IOException("no node with a replica of " + name + " has a server for operators");
+        if (!name.matches("[A-Za-z0-9_-]+"))
+            throw new IOException("the node has named an invalid partition");
+        IOException failure =
+                new IOException(
+                        "no node with a replica of " + name + " has a server for operators");
         for (JsonNode node : mark.path("urls")) {
-            BackupDownload download = new BackupDownload(callsTo(node.asText(), name), command.console, total -> done -> {});
+            BackupDownload download =
+                    new BackupDownload(
+                            callsTo(node.asText(), name), command.console, total -> done -> {});
             try {
-                return new BackupCommand.Destination(BackupSet.file(directory, name)).write(out -> download.save(mark.path("index").asLong(), out));
+                return new BackupCommand.Destination(BackupSet.file(directory, name))
+                        .write(out -> download.save(mark.path("index").asLong(), out));
             } catch (IOException e) {
-                failure = new IOException(name + " at " + node.asText() + ": " + Objects.requireNonNullElse(e.getMessage(), e), e);
+                failure =
+                        new IOException(
+                                name
+                                        + " at "
+                                        + node.asText()
+                                        + ": "
+                                        + Objects.requireNonNullElse(e.getMessage(), e),
+                                e);
             }
         }
         throw failure;
@@ -133,8 +138,13 @@ record PartitionsBackup(BackupCommand command, Path directory) {
 
     private NodeCalls callsTo(String node, String name) {
         URI url = URI.create(node + "/groups/" + name);
-        if (command.client().url().getScheme().equals("https") && !"https".equals(url.getScheme())) {
-            throw new CommandFailure(Exit.REJECTED, "no backup: " + node + " does not use TLS. Correct ringfence.status.page on that node");
+        if (command.client().url().getScheme().equals("https")
+                && !"https".equals(url.getScheme())) {
+            throw new CommandFailure(
+                    Exit.REJECTED,
+                    "no backup: "
+                            + node
+                            + " does not use TLS. Correct ringfence.status.page on that node");
         }
         return new NodeCalls(command.options, List.of(url));
     }

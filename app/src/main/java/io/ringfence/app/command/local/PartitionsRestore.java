@@ -1,18 +1,18 @@
 package io.ringfence.app.command.local;
 
-import io.ringfence.persistence.BackupHeader;
-import io.ringfence.app.command.support.BackupSet;
-import java.io.DataInputStream;
-import io.ringfence.protocol.partition.FirstRows;
 import io.ringfence.app.GroupReplica;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.nio.file.Path;
-import io.ringfence.internal.partition.RestoreMark;
 import io.ringfence.app.StoppedNode;
-
 import io.ringfence.app.command.Console;
+import io.ringfence.app.command.support.BackupSet;
+import io.ringfence.internal.partition.RestoreMark;
+import io.ringfence.persistence.BackupHeader;
+import io.ringfence.protocol.partition.FirstRows;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * Restores the partitions of a {@link BackupSet} of which one node is the first.
  *
@@ -22,7 +22,11 @@ record PartitionsRestore(Console console, BackupSet set, GroupReplica table, Lis
     /** The node is marked as incomplete until all of its partitions are written. */
     void into(StoppedNode node, Path dataDirectory) throws IOException {
         int count = set.digests().size();
-        List<Integer> own = IntStream.range(0, count).filter(p -> FirstRows.firstNode(p, voters).equals(table.replica().name())).boxed().toList();
+        List<Integer> own =
+                IntStream.range(0, count)
+                        .filter(p -> FirstRows.firstNode(p, voters).equals(table.replica().name()))
+                        .boxed()
+                        .toList();
         new RestoreMark("", count, voters).write(dataDirectory, table.group());
         Console.Progress progress = console.progress("partitions restored", own.size());
         for (int i = 0; i < own.size(); i++) {
@@ -32,7 +36,15 @@ record PartitionsRestore(Console console, BackupSet set, GroupReplica table, Lis
             progress.at(i + 1L);
         }
         new RestoreMark(set.id(), count, voters).write(dataDirectory, table.group());
-        console.out().printf("%s has %d of the %d partitions of the group %s, from the backup %s.%nRestore that backup on each of %s, and then start them.%n",
-                table.replica(), own.size(), count, table.group(), set.id(), String.join(", ", voters));
+        console.out()
+                .printf(
+                        "%s has %d of the %d partitions of the group %s, from the backup"
+                                + " %s.%nRestore that backup on each of %s, and then start them.%n",
+                        table.replica(),
+                        own.size(),
+                        count,
+                        table.group(),
+                        set.id(),
+                        String.join(", ", voters));
     }
 }

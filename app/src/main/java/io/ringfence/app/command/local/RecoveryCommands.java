@@ -1,8 +1,5 @@
 package io.ringfence.app.command.local;
 
-import io.ringfence.app.command.support.BackupSet;
-import java.nio.file.Files;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.app.GroupReplica;
@@ -10,6 +7,7 @@ import io.ringfence.app.Logging;
 import io.ringfence.app.NodeSettings;
 import io.ringfence.app.StoppedNode;
 import io.ringfence.app.command.Console;
+import io.ringfence.app.command.support.BackupSet;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
@@ -27,6 +25,7 @@ import io.ringfence.protocol.replica.ReplicaState;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -261,10 +260,20 @@ public final class RecoveryCommands {
         private final Console console;
         private final LoadedSettings settings;
 
-        @Parameters(paramLabel = "FILE", description = "As backup saved it. For a group with partitions, the directory, which you restore on every node.")
+        @Parameters(
+                paramLabel = "FILE",
+                description =
+                        "As backup saved it. For a group with partitions, the directory, which you"
+                                + " restore on every node.")
         private Path file;
 
-        @Option(names = "--voters", paramLabel = "ID", split = ",", description = "For a group with partitions: all nodes of the new cluster, as in withVoters.")
+        @Option(
+                names = "--voters",
+                paramLabel = "ID",
+                split = ",",
+                description =
+                        "For a group with partitions: all nodes of the new cluster, as in"
+                                + " withVoters.")
         private List<String> voters = new ArrayList<>();
 
         @Mixin private ReplicaOptions replica;
@@ -309,18 +318,33 @@ public final class RecoveryCommands {
             }
         }
 
-        private int restorePartitions(GroupReplica chosen, Optional<Database> external) throws InterruptedException {
+        private int restorePartitions(GroupReplica chosen, Optional<Database> external)
+                throws InterruptedException {
             try {
-                BackupSet set = BackupSet.read(file, files -> console.progress("files checked", files));
-                List<String> nodes = validated(() -> voters.stream().map(id -> ReplicaId.of(id.strip()).name()).distinct().toList());
+                BackupSet set =
+                        BackupSet.read(file, files -> console.progress("files checked", files));
+                List<String> nodes =
+                        validated(
+                                () ->
+                                        voters.stream()
+                                                .map(id -> ReplicaId.of(id.strip()).name())
+                                                .distinct()
+                                                .toList());
                 if (!nodes.contains(chosen.replica().name())) {
-                    throw usageError("name all nodes of the new cluster with --voters, also " + chosen.replica());
+                    throw usageError(
+                            "name all nodes of the new cluster with --voters, also "
+                                    + chosen.replica());
                 }
                 if (isTyped("--group") && !chosen.group().equals(set.group())) {
-                    throw new StartupException("it is a backup of the group " + set.group() + ", not of " + chosen.group());
+                    throw new StartupException(
+                            "it is a backup of the group "
+                                    + set.group()
+                                    + ", not of "
+                                    + chosen.group());
                 }
                 GroupReplica table = new GroupReplica(set.group(), chosen.replica());
-                try (StoppedNode node = StoppedNode.create(table, dataDirectory, external, settings.file())) {
+                try (StoppedNode node =
+                        StoppedNode.create(table, dataDirectory, external, settings.file())) {
                     new PartitionsRestore(console, set, table, nodes).into(node, dataDirectory);
                 }
                 return Exit.OK;

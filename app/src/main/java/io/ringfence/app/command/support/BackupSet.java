@@ -1,30 +1,30 @@
 package io.ringfence.app.command.support;
 
-import java.security.DigestOutputStream;
-import java.util.ArrayList;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.app.command.Console;
+import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.persistence.snapshot.SnapshotHead;
+import io.ringfence.protocol.partition.MessageCut;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
-import io.ringfence.fence.internal.DurableFile;
-import java.nio.file.Files;
-import java.util.HexFormat;
 import java.io.IOException;
-import java.util.function.IntFunction;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import io.ringfence.protocol.partition.MessageCut;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
-import java.io.OutputStream;
-import java.nio.file.Path;
-import io.ringfence.persistence.snapshot.SnapshotHead;
-import java.nio.charset.StandardCharsets;
-import io.ringfence.persistence.StartupException;
+import java.util.function.IntFunction;
 
-import io.ringfence.app.command.Console;
-import io.ringfence.api.internal.Partition;
 /**
  * A backup of all partitions of a group: a directory with a file for each partition, and a manifest
  * that is written last.
@@ -62,14 +62,21 @@ public record BackupSet(Path directory, String group, List<String> digests) {
      * @param progress creates the report for that many files
      * @throws IOException if a file is missing, damaged, or of another moment
      */
-    public static BackupSet read(Path directory, IntFunction<Console.Progress> progress) throws IOException {
+    public static BackupSet read(Path directory, IntFunction<Console.Progress> progress)
+            throws IOException {
         Path manifest = directory.resolve(MANIFEST);
-        if (!Files.exists(manifest)) throw new IOException(directory + " has no " + MANIFEST + ", so it is not a complete backup of partitions");
+        if (!Files.exists(manifest))
+            throw new IOException(
+                    directory
+                            + " has no "
+                            + MANIFEST
+                            + ", so it is not a complete backup of partitions");
         JsonNode json = Json.problem(Files.readAllBytes(manifest));
         List<String> digests = new ArrayList<>();
         json.path("sha256").forEach(each -> digests.add(each.asText()));
         String group = json.path("group").asText();
-        if (digests.isEmpty() || !group.matches("[A-Za-z0-9_-]+")) throw new IOException(manifest + " is damaged");
+        if (digests.isEmpty() || !group.matches("[A-Za-z0-9_-]+"))
+            throw new IOException(manifest + " is damaged");
         BackupSet set = new BackupSet(directory, group, digests);
         set.verify(progress.apply(digests.size()));
         return set;
@@ -78,24 +85,30 @@ public record BackupSet(Path directory, String group, List<String> digests) {
     private void verify(Console.Progress progress) throws IOException {
         List<String> foreign = new ArrayList<>();
         for (int p = 0; p < digests.size(); p++) {
-            if (!verifiedDigest(p).equals(digests.get(p))) foreign.add(file(p).getFileName().toString());
+            if (!verifiedDigest(p).equals(digests.get(p)))
+                foreign.add(file(p).getFileName().toString());
             progress.at(p + 1L);
         }
         Optional<String> conflicts = conflicts();
         if (foreign.isEmpty() && conflicts.isEmpty()) return;
-        throw new IOException("the files are of different moments"
-                + (foreign.isEmpty() ? "" : ": the manifest does not list this " + String.join(", ", foreign))
-                + conflicts.map(pairs -> "; " + pairs).orElse("")
-                + ". Use the files of one backup");
+        throw new IOException(
+                "the files are of different moments"
+                        + (foreign.isEmpty()
+                                ? ""
+                                : ": the manifest does not list this " + String.join(", ", foreign))
+                        + conflicts.map(pairs -> "; " + pairs).orElse("")
+                        + ". Use the files of one backup");
     }
 
     private String verifiedDigest(int partition) throws IOException {
         try (DataInputStream in = open(partition)) {
             BackupHeader header = BackupHeader.read(in);
-            if (!header.group().equals(Partition.name(group, partition))) throw new IOException(file(partition) + " is a backup of " + header.group());
+            if (!header.group().equals(Partition.name(group, partition)))
+                throw new IOException(file(partition) + " is a backup of " + header.group());
             MessageDigest digest = sha256();
             in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-            if (HexFormat.of().formatHex(digest.digest()).equals(header.chunks().digest())) return header.chunks().digest();
+            if (HexFormat.of().formatHex(digest.digest()).equals(header.chunks().digest()))
+                return header.chunks().digest();
             throw new IOException(file(partition) + " is damaged: its checksum differs");
         } catch (StartupException e) {
             throw new IOException(file(partition) + ": " + e.getMessage(), e);
@@ -114,7 +127,11 @@ public record BackupSet(Path directory, String group, List<String> digests) {
         List<String> all = MessageCut.conflicts(cuts);
         if (all.isEmpty()) return Optional.empty();
         int shown = Math.min(all.size(), CONFLICTS_SHOWN);
-        return Optional.of(String.join("; ", all.subList(0, shown)) + (all.size() > shown ? "; and so on for " + (all.size() - shown) + " more pairs" : ""));
+        return Optional.of(
+                String.join("; ", all.subList(0, shown))
+                        + (all.size() > shown
+                                ? "; and so on for " + (all.size() - shown) + " more pairs"
+                                : ""));
     }
 
     public DataInputStream open(int partition) throws IOException {

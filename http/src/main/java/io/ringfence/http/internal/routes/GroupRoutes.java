@@ -34,11 +34,17 @@ public final class GroupRoutes {
             OperatedGroup<?, ?> group,
             List<String> names,
             NodeMetrics metrics) {
-        return addOperators(settings, group, new StatusRoutes(group, names, false), metrics, new Routes(name));
+        return addOperators(
+                settings, group, new StatusRoutes(group, names, false), metrics, new Routes(name));
     }
 
     /** Like {@link #forOperators}, with the given status. */
-    public static Routes addOperators(HttpSettings settings, OperatedGroup<?, ?> group, StatusRoutes status, NodeMetrics metrics, Routes routes) {
+    public static Routes addOperators(
+            HttpSettings settings,
+            OperatedGroup<?, ?> group,
+            StatusRoutes status,
+            NodeMetrics metrics,
+            Routes routes) {
         new BackupRoutes(settings, group).addTo(routes);
         new LeaderRoutes(settings, group).addTo(routes);
         new MembersRoutes(settings, group).addTo(routes);

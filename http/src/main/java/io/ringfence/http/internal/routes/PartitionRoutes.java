@@ -1,30 +1,30 @@
 package io.ringfence.http.internal.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.HostedPartitions;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.http.HttpSettings;
+import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Refusal;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.Access;
+import io.ringfence.http.internal.server.Body;
+import io.ringfence.http.internal.server.Request;
+import io.ringfence.http.internal.server.Requests;
+import io.ringfence.http.internal.server.Routes;
+import io.ringfence.http.internal.status.PartitionsJson;
+import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.partition.PartitionsView;
+import io.ringfence.protocol.EntryId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.time.Duration;
-import io.ringfence.protocol.EntryId;
-import io.ringfence.HostedPartitions;
-import io.ringfence.http.HttpSettings;
 import java.util.stream.IntStream;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.http.internal.message.JsonObject;
-import java.util.List;
-import io.ringfence.internal.partition.NodePartitions;
-import java.util.Optional;
-import io.ringfence.http.internal.status.PartitionsJson;
-import io.ringfence.internal.partition.PartitionsView;
 
-import io.ringfence.http.internal.server.Access;
-import io.ringfence.api.internal.Partition;
-import io.ringfence.http.internal.message.Refusal;
-import io.ringfence.http.internal.message.Problem;
-import io.ringfence.http.internal.message.Response;
-import io.ringfence.http.internal.message.Json;
-import io.ringfence.http.internal.server.Routes;
-import io.ringfence.http.internal.server.Body;
-import io.ringfence.http.internal.server.Requests;
-import io.ringfence.http.internal.server.Request;
 /** {@code /v1/partitions}: shows the placement, drains a node, and prepares a backup. */
 public record PartitionRoutes(HttpSettings settings, String group, HostedPartitions<?, ?> hosted) {
     private static final Body.Limit BODY = Body.Limit.of("a drain request", 4 * 1024);
@@ -38,19 +38,23 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
     }
 
     private NodePartitions<?, ?> current() {
-        return hosted.current().orElseThrow(() -> new Refusal(Problem.notServing("the node is starting")));
+        return hosted.current()
+                .orElseThrow(() -> new Refusal(Problem.notServing("the node is starting")));
     }
 
     private CompletionStage<Response> show(Request request) {
         PartitionsView view = current().view();
         Optional<Integer> only = request.query("key").map(key -> Partition.of(key, hosted.count()));
         IntStream shown = view.partitions().filter(p -> only.orElse(p) == p);
-        return CompletableFuture.completedFuture(Json.response(200, new PartitionsJson(group, view).of(shown)));
+        return CompletableFuture.completedFuture(
+                Json.response(200, new PartitionsJson(group, view).of(shown)));
     }
 
     private CompletionStage<Response> drain(Request request) {
         Duration within = Requests.timeout(request, settings);
-        return request.body(BODY, within).thenApply(body -> Json.read(body.toByteArray())).thenCompose(body -> submitDrain(body, within));
+        return request.body(BODY, within)
+                .thenApply(body -> Json.read(body.toByteArray()))
+                .thenCompose(body -> submitDrain(body, within));
     }
 
     private CompletionStage<Response> submitDrain(JsonNode body, Duration within) {
@@ -59,19 +63,29 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
             throw Refusal.badRequest("the body must be like {\"node\":\"r2\",\"cancel\":false}");
         }
         String node = body.path("node").asText();
-        return Outcomes.toResponse(current().drain(node, !cancel.asBoolean(), within),
-                done -> Json.response(200, JsonObject.with("node", node)
-                        .and("draining", done.result().isDraining(node))
-                        .and("replicas", done.result().replicasOn(node))));
+        return Outcomes.toResponse(
+                current().drain(node, !cancel.asBoolean(), within),
+                done ->
+                        Json.response(
+                                200,
+                                JsonObject.with("node", node)
+                                        .and("draining", done.result().isDraining(node))
+                                        .and("replicas", done.result().replicasOn(node))));
     }
 
     private CompletionStage<Response> snapshot(Request request) {
         NodePartitions<?, ?> partitions = current();
-        return Outcomes.toResponse(partitions.snapshotAll(Requests.timeout(request, settings.forOperators())), done -> {
-            PartitionsView view = partitions.view();
-            List<JsonObject> marks = view.partitions().mapToObj(p -> mark(view, p, done.result().get(p))).toList();
-            return Json.response(200, JsonObject.with("group", group).and("partitions", marks));
-        });
+        return Outcomes.toResponse(
+                partitions.snapshotAll(Requests.timeout(request, settings.forOperators())),
+                done -> {
+                    PartitionsView view = partitions.view();
+                    List<JsonObject> marks =
+                            view.partitions()
+                                    .mapToObj(p -> mark(view, p, done.result().get(p)))
+                                    .toList();
+                    return Json.response(
+                            200, JsonObject.with("group", group).and("partitions", marks));
+                });
     }
 
     private JsonObject mark(PartitionsView view, int p, EntryId at) {
@@ -83,6 +97,9 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
 
     /** The table alone is no backup of anything. */
     private CompletionStage<Response> refuseBackup(Request request) {
-        throw Refusal.badRequest("the group " + group + " has partitions: save them all with ringfence backup DIRECTORY");
+        throw Refusal.badRequest(
+                "the group "
+                        + group
+                        + " has partitions: save them all with ringfence backup DIRECTORY");
     }
 }

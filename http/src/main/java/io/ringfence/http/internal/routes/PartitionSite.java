@@ -1,26 +1,25 @@
 package io.ringfence.http.internal.routes;
 
-import io.ringfence.http.internal.server.Site.Endpoint;
-import io.ringfence.http.internal.server.Site.Route;
-
-import java.util.concurrent.CompletableFuture;
-import io.ringfence.http.internal.server.CurrentGroup;
-import java.util.function.Function;
 import io.ringfence.GroupHandle;
-import java.util.HashMap;
 import io.ringfence.HostedPartitions;
-import java.util.List;
-import java.util.Map;
-import io.ringfence.internal.partition.NodePartitions;
-import io.ringfence.http.OperatedGroup;
-import java.util.Optional;
 import io.ringfence.api.internal.Partition;
-import io.ringfence.protocol.ServingState;
-
+import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.server.CurrentGroup;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.server.Site;
+import io.ringfence.http.internal.server.Site.Endpoint;
+import io.ringfence.http.internal.server.Site.Route;
+import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.protocol.ServingState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
 /**
  * The routes of one partition, which are those of any group. A node without a replica of the
  * partition redirects to a node that has one. For the server's thread.
@@ -33,7 +32,11 @@ public final class PartitionSite implements Site {
     private Routes routes;
 
     /** {@code assembling} is called when the routes are first needed. */
-    public PartitionSite(String group, HostedPartitions<?, ?> hosted, int partition, Function<OperatedGroup<?, ?>, Routes> assembling) {
+    public PartitionSite(
+            String group,
+            HostedPartitions<?, ?> hosted,
+            int partition,
+            Function<OperatedGroup<?, ?>, Routes> assembling) {
         this.group = group;
         this.hosted = hosted;
         this.partition = partition;
@@ -44,18 +47,30 @@ public final class PartitionSite implements Site {
     public Optional<Found> at(String path) {
         if (routes == null) routes = assembling.apply(operated(hosted));
         Optional<NodePartitions<?, ?>> node = hosted.current().map(current -> current);
-        List<String> others = node.filter(current -> current.replica(partition).isEmpty()).map(current -> current.view().urls(partition)).orElse(List.of());
-        return routes.at(path).map(found -> others.isEmpty() ? found : redirected(found, others.get(0), path));
+        List<String> others =
+                node.filter(current -> current.replica(partition).isEmpty())
+                        .map(current -> current.view().urls(partition))
+                        .orElse(List.of());
+        return routes.at(path)
+                .map(found -> others.isEmpty() ? found : redirected(found, others.get(0), path));
     }
 
     private Found redirected(Found found, String node, String path) {
         String name = Partition.name(group, partition);
         String url = node + "/groups/" + name;
-        Response moved = Problem.rejected(307, "this node has no replica of " + name + ": use " + url).response();
-        Routes.Handler moves = (request, none) -> CompletableFuture.completedFuture(moved.with("Location", url + path + request.rawQuery()));
+        Response moved =
+                Problem.rejected(307, "this node has no replica of " + name + ": use " + url)
+                        .response();
+        Routes.Handler moves =
+                (request, none) ->
+                        CompletableFuture.completedFuture(
+                                moved.with("Location", url + path + request.rawQuery()));
         Map<String, Route> methods = new HashMap<>();
-        found.endpoint().methods().forEach((method, route) -> methods.put(method, new Route(route.access(), moves)));
-        return new Found(new Endpoint(found.endpoint().label(), methods), found.name(), found.group());
+        found.endpoint()
+                .methods()
+                .forEach((method, route) -> methods.put(method, new Route(route.access(), moves)));
+        return new Found(
+                new Endpoint(found.endpoint().label(), methods), found.name(), found.group());
     }
 
     private <C, R> OperatedGroup<C, R> operated(HostedPartitions<C, R> all) {
@@ -67,7 +82,12 @@ public final class PartitionSite implements Site {
 
             @Override
             public ServingState serving() {
-                return up().map(GroupHandle::serving).orElseGet(() -> new ServingState.NotServing("this node runs no replica of " + Partition.name(group, partition)));
+                return up().map(GroupHandle::serving)
+                        .orElseGet(
+                                () ->
+                                        new ServingState.NotServing(
+                                                "this node runs no replica of "
+                                                        + Partition.name(group, partition)));
             }
         };
     }

@@ -1,7 +1,5 @@
 package io.ringfence.http.internal.status;
 
-import java.util.concurrent.ConcurrentHashMap;
-
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Routes;
@@ -12,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The status page, at {@code /}. Its files are in this jar. It reads {@code /v1/cluster}, {@code

@@ -1,13 +1,13 @@
 package io.ringfence.http.internal.status;
 
-import java.util.stream.IntStream;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.internal.partition.NodeReport;
-import java.util.Optional;
-import io.ringfence.api.internal.Partition;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.Row;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** The body of {@code /v1/partitions}. */
 public record PartitionsJson(String group, PartitionsView view) {
@@ -28,13 +28,15 @@ public record PartitionsJson(String group, PartitionsView view) {
         if (count == 0) return health("not-serving", "the partitions wait for all initial nodes");
         int tolerated = view.tolerated();
         long parked = view.partitions().mapToLong(p -> view.backlog(p).parked()).sum();
-        boolean delayed = view.partitions().anyMatch(p -> view.backlog(p).ageMillis() >= DELAYED_MILLIS);
+        boolean delayed =
+                view.partitions().anyMatch(p -> view.backlog(p).ageMillis() >= DELAYED_MILLIS);
         String summary = (count - view.leaderless()) + " of " + count + " partitions serve";
         if (view.leaderless() > 0) return health("not-serving", summary);
         summary += tolerated == 0 ? ", no node may fail" : ", any " + tolerated + " node may fail";
         if (delayed) summary += "; messages are held up";
         if (parked > 0) summary += "; parked messages: " + parked;
-        return health(view.degraded() > 0 || delayed || parked > 0 ? "degraded" : "healthy", summary);
+        return health(
+                view.degraded() > 0 || delayed || parked > 0 ? "degraded" : "healthy", summary);
     }
 
     private static JsonObject health(String state, String summary) {
@@ -50,7 +52,11 @@ public record PartitionsJson(String group, PartitionsView view) {
                 .and("draining", host.draining())
                 .and("url", view.url(node))
                 .and("replicas", view.left(node))
-                .and("leaders", view.partitions().filter(p -> view.leader(p).equals(Optional.of(node))).count())
+                .and(
+                        "leaders",
+                        view.partitions()
+                                .filter(p -> view.leader(p).equals(Optional.of(node)))
+                                .count())
                 .and("liveBytes", report.map(NodeReport::liveBytes))
                 .and("freeBytes", report.map(NodeReport::freeBytes));
     }
@@ -62,12 +68,29 @@ public record PartitionsJson(String group, PartitionsView view) {
                 .and("name", Partition.name(group, p))
                 .and("leader", view.leader(p))
                 .and("nodes", row.nodes())
-                .and("move", row.move().map(move -> JsonObject.with("from", move.from()).and("to", move.to())))
-                .and("replicas", view.table().nodes().keySet().stream().flatMap(node -> view.replica(node, p).map(each -> replica(node, each)).stream()).toList())
-                .and("messages", JsonObject.with("waiting", backlog.messages())
-                        .and("ageMillis", backlog.ageMillis())
-                        .and("parked", backlog.parked())
-                        .and("waitsFor", backlog.waitsFor()));
+                .and(
+                        "move",
+                        row.move()
+                                .map(
+                                        move ->
+                                                JsonObject.with("from", move.from())
+                                                        .and("to", move.to())))
+                .and(
+                        "replicas",
+                        view.table().nodes().keySet().stream()
+                                .flatMap(
+                                        node ->
+                                                view
+                                                        .replica(node, p)
+                                                        .map(each -> replica(node, each))
+                                                        .stream())
+                                .toList())
+                .and(
+                        "messages",
+                        JsonObject.with("waiting", backlog.messages())
+                                .and("ageMillis", backlog.ageMillis())
+                                .and("parked", backlog.parked())
+                                .and("waitsFor", backlog.waitsFor()));
     }
 
     private static JsonObject replica(String node, NodeReport.Replica replica) {
@@ -75,6 +98,8 @@ public record PartitionsJson(String group, PartitionsView view) {
                 .and("role", replica.role())
                 .and("ready", replica.ready())
                 .and("bytes", replica.bytes())
-                .and("receivedPercent", Optional.of(replica.receivedPercent()).filter(percent -> percent >= 0));
+                .and(
+                        "receivedPercent",
+                        Optional.of(replica.receivedPercent()).filter(percent -> percent >= 0));
     }
 }

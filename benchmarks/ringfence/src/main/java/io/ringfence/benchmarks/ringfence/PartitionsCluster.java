@@ -1,0 +1,141 @@
+package io.ringfence.benchmarks.ringfence;
+
+import io.ringfence.benchmarks.load.Directories;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The processes of some {@link PartitionsHost}s, which use the quick compiler. */
+final class PartitionsCluster implements AutoCloseable {
+    private static final Duration FORMING = Duration.ofMinutes(5);
+
+    private final Path directory = Files.createTempDirectory("ringfence-partitions");
+    private final List<String> addresses = new ArrayList<>();
+    private final Process[] hosts;
+    private final boolean partitioned;
+    private final int heapMebibytes;
+
+    PartitionsCluster(int nodes, boolean partitioned, int heapMebibytes) throws IOException {
+        this.hosts = new Process[nodes];
+        this.partitioned = partitioned;
+        this.heapMebibytes = heapMebibytes;
+        while (addresses.size() < nodes) addresses.add(OutboxCalls.freeAddress());
+    }
+
+    int size() {
+        return hosts.length;
+    }
+
+    void startAll() throws IOException, InterruptedException {
+        System.err.println("starting " + this);
+        for (int node = 0; node < size(); node++) start(node);
+        awaitEven();
+    }
+
+    void start(int node) throws IOException {
+        hosts[node] =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-Xms" + heapMebibytes + "m",
+                                "-Xmx" + heapMebibytes + "m",
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                PartitionsHost.class.getName(),
+                                "r" + node,
+                                directory.resolve("r" + node).toString(),
+                                addresses.get(node),
+                                String.join(",", addresses),
+                                String.valueOf(partitioned))
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+    }
+
+    void kill(int node) {
+        hosts[node].destroyForcibly().onExit().join();
+    }
+
+    /** Waits until all nodes are ready, and lead equally many partitions. */
+    void awaitEven() throws IOException, InterruptedException {
+        long endNanos = System.nanoTime() + FORMING.toNanos();
+        while (!isEven()) {
+            if (System.nanoTime() - endNanos > 0)
+                throw new IOException(this + " are not ready after " + FORMING);
+            TimeUnit.MILLISECONDS.sleep(500);
+        }
+    }
+
+    private boolean isEven() throws IOException {
+        if (!askAll("ready").stream().allMatch(words -> words.get(0).equals("true"))) return false;
+        List<String> leaders = ask(0, "leaders");
+        if (!partitioned) return !leaders.contains("-");
+        return IntStream.range(0, size())
+                .allMatch(
+                        node ->
+                                Collections.frequency(leaders, "r" + node)
+                                        == PartitionsHost.PARTITIONS / size());
+    }
+
+    List<String> ask(int node, String line) throws IOException {
+        hosts[node].outputWriter().append(line + "\n").flush();
+        return result(node);
+    }
+
+    List<List<String>> askAll(String line) throws IOException {
+        for (Process host : hosts) host.outputWriter().append(line + "\n").flush();
+        List<List<String>> results = new ArrayList<>();
+        for (int node = 0; node < size(); node++) results.add(result(node));
+        return results;
+    }
+
+    private List<String> result(int node) throws IOException {
+        BufferedReader output = hosts[node].inputReader();
+        for (String line = output.readLine(); line != null; line = output.readLine()) {
+            if (line.startsWith(PartitionsHost.RESULT))
+                return List.of(line.substring(PartitionsHost.RESULT.length()).split(" ", -1));
+        }
+        throw new IOException("r" + node + " has exited; its messages are above");
+    }
+
+    /** The CPU time of each node so far, with that of its PostgreSQL. */
+    long[] cpuMicros() throws IOException {
+        long[] micros = new long[size()];
+        for (int node = 0; node < size(); node++) {
+            String pid =
+                    Files.readAllLines(directory.resolve("r" + node + "/postgres/postmaster.pid"))
+                            .get(0);
+            ProcessHandle postgres = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+            micros[node] =
+                    Stream.concat(Stream.of(hosts[node].toHandle(), postgres), postgres.children())
+                            .flatMap(process -> process.info().totalCpuDuration().stream())
+                            .mapToLong(time -> time.toNanos() / 1_000)
+                            .sum();
+        }
+        return micros;
+    }
+
+    @Override
+    public void close() throws IOException {
+        List<Process> started = Stream.of(hosts).filter(Objects::nonNull).toList();
+        started.forEach(Process::destroy);
+        started.forEach(host -> host.onExit().join());
+        Directories.delete(directory);
+    }
+
+    @Override
+    public String toString() {
+        return size()
+                + " nodes with "
+                + (partitioned ? PartitionsHost.PARTITIONS + " partitions" : "one group");
+    }
+}

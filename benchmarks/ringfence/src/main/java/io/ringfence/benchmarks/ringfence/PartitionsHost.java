@@ -1,0 +1,237 @@
+package io.ringfence.benchmarks.ringfence;
+
+import io.ringfence.Group;
+import io.ringfence.GroupHandle;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.Partitioned;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.benchmarks.load.ClosedLoop;
+import io.ringfence.benchmarks.ringfence.EventMap.Command;
+import io.ringfence.benchmarks.ringfence.EventMap.Get;
+import io.ringfence.benchmarks.ringfence.EventMap.Put;
+import io.ringfence.benchmarks.ringfence.EventMap.Reply;
+import io.ringfence.benchmarks.ringfence.EventMap.State;
+import io.ringfence.benchmarks.ringfence.EventMap.Written;
+import io.ringfence.protocol.Rejection;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** One node of {@link Partitions}. It responds to each line of its input with a line of figures. */
+public final class PartitionsHost {
+    static final String RESULT = "measured ";
+    static final int PARTITIONS = 24;
+    private static final int VALUE_BYTES = 2_048;
+    private static final int FILL_BATCH = 64;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Executor AFTER_A_PAUSE =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
+    /** {@link EventMap} with keys. A key that starts with "m" is also sent on as a message. */
+    public static final class KeyedMap implements Partitioned<State, Command, Written, Reply> {
+        private final EventMap map = new EventMap();
+
+        @Override
+        public String key(Command command) {
+            return command instanceof Put put ? put.key() : ((Get) command).key();
+        }
+
+        @Override
+        public State empty() {
+            return map.empty();
+        }
+
+        @Override
+        public Decision<Written, Reply> decide(State state, Context context, Command command) {
+            if (command instanceof Put put && put.key().startsWith("m")) {
+                return send(new Put("k" + put.key(), put.value()))
+                        .persist(new Written(put.key(), put.value()), new Reply(""));
+            }
+            return map.decide(state, context, command);
+        }
+
+        @Override
+        public State apply(State state, Written event) {
+            return map.apply(state, event);
+        }
+    }
+
+    private final Group<?, Command, Reply> group;
+    private final ReplicaHost<Command, Reply> host;
+    private final AtomicLongArray longestMillis = new AtomicLongArray(PARTITIONS);
+    private final AtomicLongArray failed = new AtomicLongArray(PARTITIONS);
+    private final Semaphore stopped = new Semaphore(0);
+    private volatile boolean probing;
+
+    private PartitionsHost(Group<?, Command, Reply> group, ReplicaHost<Command, Reply> host) {
+        this.group = group;
+        this.host = host;
+    }
+
+    /** Takes its id, its directory, its address, the seed nodes, and whether it has partitions. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        String[] seeds = arguments[3].split(",", -1);
+        var whole =
+                Group.of("map", new KeyedMap())
+                        .withVoters(
+                                IntStream.range(0, seeds.length).mapToObj(n -> "r" + n).toList());
+        var group = Boolean.parseBoolean(arguments[4]) ? whole.withPartitions(PARTITIONS) : whole;
+        try (var host =
+                ReplicaSetup.of(group, Path.of(arguments[1]))
+                        .withNode(arguments[0], arguments[2])
+                        .withSeeds(seeds)
+                        .start()) {
+            PartitionsHost node = new PartitionsHost(group, host);
+            BufferedReader input =
+                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
+                System.out.println(RESULT + node.respond(line.split(" ", -1)));
+            }
+        }
+    }
+
+    private Object respond(String[] words) throws InterruptedException {
+        return switch (words[0]) {
+            case "ready" -> host.readiness().toCompletableFuture().join().ready();
+            case "leaders" -> leaders();
+            case "fill" -> fill();
+            case "load" -> load(words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+            case "probe" -> startProbes();
+            case "delays" -> stopProbes();
+            default -> throw new IllegalArgumentException(words[0]);
+        };
+    }
+
+    /** For each partition. Without partitions, the one leader stands for all of them. */
+    private String leaders() {
+        if (group.partitions() == 0) {
+            String leader =
+                    host.group()
+                            .thenCompose(GroupHandle::status)
+                            .toCompletableFuture()
+                            .join()
+                            .leader()
+                            .orElse("-");
+            return String.join(" ", Collections.nCopies(PARTITIONS, leader));
+        }
+        var view = host.partitioned(group).current().orElseThrow().view();
+        return view.partitions()
+                .mapToObj(p -> view.leader(p).orElse("-"))
+                .collect(Collectors.joining(" "));
+    }
+
+    /** The bytes of values that were stored before the first write was rejected as full. */
+    private long fill() {
+        long stored = 0;
+        for (int first = 0; ; first += FILL_BATCH) {
+            var batch =
+                    IntStream.range(first, first + FILL_BATCH)
+                            .mapToObj(
+                                    n ->
+                                            host.submit(
+                                                            new Put(
+                                                                    "k" + n,
+                                                                    "v".repeat(VALUE_BYTES)),
+                                                            TIMEOUT)
+                                                    .toCompletableFuture())
+                            .toList();
+            List<Outcome<Reply>> outcomes = batch.stream().map(CompletableFuture::join).toList();
+            stored +=
+                    outcomes.stream().filter(Outcome.Done.class::isInstance).count() * VALUE_BYTES;
+            if (outcomes.stream().anyMatch(PartitionsHost::isFull)) return stored;
+        }
+    }
+
+    private static boolean isFull(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected<?> rejected
+                && rejected.rejection() instanceof Rejection.Overloaded overloaded
+                && overloaded.full();
+    }
+
+    /** The writes that were done, and those that failed. */
+    private String load(String prefix, int seconds, int outstanding) throws InterruptedException {
+        ClosedLoop loop =
+                ClosedLoop.start(
+                        () ->
+                                host.submit(
+                                                new Put(
+                                                        prefix
+                                                                + ThreadLocalRandom.current()
+                                                                        .nextInt(10_000),
+                                                        "v"),
+                                                TIMEOUT)
+                                        .toCompletableFuture()
+                                        .thenApply(Outcome::orElseThrow),
+                        outstanding);
+        TimeUnit.SECONDS.sleep(seconds);
+        loop.stop();
+        ClosedLoop.Measured measured = loop.measured();
+        return measured.done() + " " + measured.failed();
+    }
+
+    /** Writes to each partition ten times a second. */
+    private int startProbes() {
+        probing = true;
+        for (int p = 0; p < PARTITIONS; p++) {
+            int own = p;
+            longestMillis.set(p, 0);
+            failed.set(p, 0);
+            probe(
+                    p,
+                    IntStream.iterate(0, n -> n + 1)
+                            .mapToObj(n -> "k" + n)
+                            .filter(key -> Partition.of(key, PARTITIONS) == own)
+                            .findFirst()
+                            .orElseThrow(),
+                    System.nanoTime());
+        }
+        return PARTITIONS;
+    }
+
+    private void probe(int partition, String key, long sinceNanos) {
+        host.submit(new Put(key, "v"), FAILOVER_TIMEOUT)
+                .thenAccept(
+                        outcome -> {
+                            longestMillis.accumulateAndGet(
+                                    partition,
+                                    (System.nanoTime() - sinceNanos) / 1_000_000,
+                                    Math::max);
+                            if (!(outcome instanceof Outcome.Done)) {
+                                failed.incrementAndGet(partition);
+                                AFTER_A_PAUSE.execute(() -> probe(partition, key, sinceNanos));
+                            } else if (probing) {
+                                AFTER_A_PAUSE.execute(
+                                        () -> probe(partition, key, System.nanoTime()));
+                            } else {
+                                stopped.release();
+                            }
+                        });
+    }
+
+    /** For each partition, the longest wait for a write in milliseconds, and the failed writes. */
+    private String stopProbes() throws InterruptedException {
+        probing = false;
+        stopped.acquire(PARTITIONS);
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(p -> longestMillis.get(p) + " " + failed.get(p))
+                .collect(Collectors.joining(" "));
+    }
+}

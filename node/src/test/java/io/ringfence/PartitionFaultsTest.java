@@ -1,0 +1,201 @@
+package io.ringfence;
+
+import static io.ringfence.TestMember.TIMEOUT;
+import static io.ringfence.TestMember.done;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.Ledger.Command;
+import io.ringfence.Ledger.Totals;
+import io.ringfence.Ledger.Transfer;
+import io.ringfence.api.Outcome;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.partition.Row;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Four partitions on four nodes in this JVM, so that each partition lacks one node. */
+@Tag("ci")
+class PartitionFaultsTest {
+    private static final List<String> NODES = List.of("r1", "r2", "r3", "r4");
+    private static final String SETTINGS =
+            "ringfence.outbox.size = 64 KiB, ringfence.downing.replica-margin = 1 h";
+
+    @TempDir Path root;
+    private LedgerHosts hosts;
+    private List<Row> rows;
+    private long transfers;
+
+    static final class Upgraded extends Ledger {
+        @Override
+        public int version() {
+            return 2;
+        }
+    }
+
+    static final class OtherKeys extends Ledger {
+        @Override
+        public String key(Command command) {
+            return command instanceof Transfer transfer ? transfer.to() : command.account();
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        hosts.close();
+    }
+
+    @Test
+    void messagesWaitForAReceiverThatIsDownOrNotUpgradedAndHoldUpNoOthers()
+            throws InterruptedException {
+        hosts = new LedgerHosts(root, 4, NODES.toArray(String[]::new));
+        for (String node : NODES) hosts.start(node, SETTINGS);
+        hosts.await(
+                () ->
+                        assertThat(NODES)
+                                .allMatch(
+                                        node ->
+                                                hosts.host(node)
+                                                        .readiness()
+                                                        .toCompletableFuture()
+                                                        .join()
+                                                        .ready()));
+        rows = hosts.view("r1").table().rows();
+
+        aReceiverIsDown();
+        upgrade("r3");
+        upgrade("r4");
+        hosts.awaitArrived("r1", transfers);
+
+        aReceiverIsNotUpgraded();
+        hosts.stop("r2");
+        upgrade("r2");
+        hosts.awaitArrived("r1", transfers);
+    }
+
+    /** The placement table has lost its majority too. */
+    private void aReceiverIsDown() {
+        int sender = without("r3");
+        int other = without("r4");
+        int down = without("r1");
+        hosts.stop("r3");
+        hosts.stop("r4");
+
+        Outcome<Totals> outcome = transfer(sender, down);
+        while (outcome instanceof Outcome.Done<Totals>) outcome = transfer(sender, down);
+        assertThat(((Outcome.Rejected<Totals>) outcome).rejection())
+                .isInstanceOfSatisfying(
+                        Rejection.Overloaded.class,
+                        full ->
+                                assertThat(full.reason())
+                                        .contains("messages wait for partition " + down));
+        assertThat(transfers).isPositive();
+
+        transfer(sender, other).orElseThrow();
+        hosts.await(() -> assertThat(received(other)).isOne());
+        hosts.await(
+                () ->
+                        assertThat(hosts.view("r1").backlog(sender).waitsFor())
+                                .containsExactly(down));
+    }
+
+    private void aReceiverIsNotUpgraded() throws InterruptedException {
+        hosts.stop("r1");
+        upgrade("r1");
+        int upgraded = without("r2");
+        int behind = without("r3");
+        hosts.await(() -> assertThat(version(upgraded)).isEqualTo(2));
+        long before = received(behind);
+
+        transfer(upgraded, behind).orElseThrow();
+        transfer(behind, upgraded).orElseThrow();
+
+        hosts.await(
+                () ->
+                        assertThat(LedgerHosts.totals(hosts.client("r1")).received())
+                                .isEqualTo(transfers - 1));
+        hosts.await(
+                () ->
+                        assertThat(hosts.view("r1").backlog(upgraded).waitsFor())
+                                .containsExactly(behind));
+        assertThat(received(behind)).isEqualTo(before);
+    }
+
+    private int version(int partition) {
+        return hosts.client("r1")
+                .current()
+                .flatMap(node -> node.replica(partition))
+                .flatMap(replica -> replica.status().toCompletableFuture().join().versions())
+                .map(VersionStatus::version)
+                .orElse(0);
+    }
+
+    private void upgrade(String node) throws InterruptedException {
+        hosts.start(node, group(new Upgraded(), 4), SETTINGS, setup -> setup);
+    }
+
+    private Group<?, Command, Totals> group(Ledger machine, int partitions) {
+        return Group.of("ledger", machine)
+                .withPartitions(partitions)
+                .withVoters(hosts.group.voters());
+    }
+
+    private int without(String node) {
+        return IntStream.range(0, rows.size())
+                .filter(p -> !rows.get(p).nodes().contains(node))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Outcome<Totals> transfer(int from, int to) {
+        Command transfer = new Transfer(hosts.account("a", from), hosts.account("a", to), 1);
+        Outcome<Totals> outcome =
+                hosts.client("r1")
+                        .submit(transfer, Duration.ofSeconds(15))
+                        .toCompletableFuture()
+                        .join();
+        if (outcome instanceof Outcome.Done<Totals>) transfers++;
+        return outcome;
+    }
+
+    private long received(int partition) {
+        return done(hosts.client("r1")
+                        .query(new Ledger.Read(hosts.account("a", partition)), TIMEOUT))
+                .received();
+    }
+
+    @Test
+    void aNodeWithAnotherNumberOfPartitionsOrOtherKeysIsRefused() throws InterruptedException {
+        hosts = new LedgerHosts(root, 2, "r1");
+        hosts.start("r1", "");
+        LedgerHosts.transfer(hosts.client("r1"), 20);
+        hosts.awaitArrived("r1", 20);
+        hosts.stop("r1");
+
+        assertRefused(group(new Ledger(), 3), "it has 3 partitions, but the cluster has 2");
+        assertRefused(group(new OtherKeys(), 2), "its key function gives a sample of Transfer");
+
+        hosts.start("r1", "");
+        hosts.awaitArrived("r1", 20);
+    }
+
+    private void assertRefused(Group<?, Command, Totals> group, String why)
+            throws InterruptedException {
+        ReplicaHost<Command, Totals> host = hosts.start("r1", group, "", setup -> setup);
+        hosts.await(
+                () ->
+                        assertThat(host.readiness().toCompletableFuture().join().reason())
+                                .contains("cannot host the partitions", why));
+        assertThat(
+                        host.submit(new Transfer("a", "b", 1), Duration.ofSeconds(1))
+                                .toCompletableFuture()
+                                .join())
+                .isInstanceOf(Outcome.Rejected.class);
+        hosts.stop("r1");
+    }
+}

@@ -1,0 +1,205 @@
+package io.ringfence;
+
+import static io.ringfence.TestMember.TIMEOUT;
+import static io.ringfence.TestMember.done;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.CoordinatedShutdown;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import io.micrometer.observation.ObservationRegistry;
+import io.ringfence.Ledger.Command;
+import io.ringfence.Ledger.Read;
+import io.ringfence.Ledger.Totals;
+import io.ringfence.Ledger.Transfer;
+import io.ringfence.MetadataTest.Tracer;
+import io.ringfence.api.GroupClient;
+import io.ringfence.api.GroupMessage;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.PartitionedClient;
+import io.ringfence.api.RingfenceClient;
+import io.ringfence.outbox.Outbox;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three partitions on one node. */
+class PartitionsTest {
+    private static final Queue<Map<String, String>> CREDITED = new ConcurrentLinkedQueue<>();
+
+    @TempDir static Path root;
+    private static LedgerHosts hosts;
+    private static HostedPartitions<Command, Totals> ledger;
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        hosts = new LedgerHosts(root, 3, "r1");
+        hosts.machine.publishes = true;
+        ObservationRegistry traces = ObservationRegistry.create();
+        traces.observationConfig().observationHandler(new Tracer("r1"));
+        Outbox<Ledger.Event, Command> credits =
+                Outbox.each(
+                        Ledger.CREDITS,
+                        next -> {
+                            CREDITED.add(next.metadata());
+                            return Optional.empty();
+                        });
+        hosts.start(
+                "r1",
+                hosts.group,
+                "",
+                setup -> setup.withObservations(traces).withOutbox(hosts.machine, credits));
+        ledger = hosts.client("r1");
+    }
+
+    @AfterAll
+    static void stop() {
+        hosts.close();
+    }
+
+    private static long received(String account) {
+        return done(ledger.query(new Read(account), TIMEOUT)).received();
+    }
+
+    /** Returns once a transfer to another partition has arrived. */
+    private static void assertDelivers(Function<Command, Outcome<Totals>> submitting) {
+        String to = hosts.account("b", 2);
+        long before = received(to);
+        submitting.apply(new Transfer(hosts.account("a", 0), to, 5)).orElseThrow();
+        hosts.await(() -> assertThat(received(to)).isEqualTo(before + 1));
+    }
+
+    @Test
+    void aHostSendsEachCommandToThePartitionOfItsKey() {
+        assertDelivers(
+                command -> hosts.host("r1").submit(command, TIMEOUT).toCompletableFuture().join());
+
+        List<Outcome<Totals>> all =
+                ledger.queryAll(new Read(""), TIMEOUT).toCompletableFuture().join();
+        assertThat(all).hasSize(3);
+        assertThat(all.get(0).orElseThrow().cents()).isNegative();
+        assertThat(all.get(2).orElseThrow().cents()).isPositive();
+        assertThat(hosts.host("r1").readiness().toCompletableFuture().join().reason())
+                .contains("all 3 replicas");
+    }
+
+    @Test
+    void anActorSubmits() {
+        TestProbe<Outcome<Totals>> probe = TestProbe.create(hosts.host("r1").system());
+        assertDelivers(
+                command -> {
+                    ledger.ref().tell(new GroupMessage.Submit<>(command, TIMEOUT, probe.getRef()));
+                    return probe.receiveMessage(TIMEOUT);
+                });
+    }
+
+    @Test
+    void aServiceWithoutAReplicaLearnsTheNumberOfPartitions() {
+        Config config =
+                TestSettings.service("service")
+                        .withValue(
+                                "akka.cluster.seed-nodes",
+                                ConfigValueFactory.fromIterable(hosts.seeds()));
+        ActorSystem<Void> service = ActorSystem.create(Behaviors.empty(), "ringfence", config);
+        try {
+            PartitionedClient<Command, Totals> client =
+                    RingfenceClient.get(service)
+                            .partitioned("ledger", hosts.machine.codec(), Command::account);
+
+            assertDelivers(command -> client.submit(command, TIMEOUT).toCompletableFuture().join());
+            assertThat(client.partitions(TIMEOUT).toCompletableFuture().join()).hasSize(3);
+        } finally {
+            CoordinatedShutdown.get(service)
+                    .runAll(CoordinatedShutdown.unknownReason())
+                    .toCompletableFuture()
+                    .join();
+        }
+    }
+
+    @Test
+    void aPartitionRejectsAKeyThatIsNotItsOwn() {
+        GroupClient<Command, Totals> first =
+                ledger.forKey(hosts.account("a", 0), TIMEOUT).toCompletableFuture().join();
+
+        assertThatThrownBy(
+                        () ->
+                                done(
+                                        first.submit(
+                                                new Transfer(hosts.account("a", 1), "b", 1),
+                                                TIMEOUT)))
+                .hasMessageContaining("partition 1");
+    }
+
+    @Test
+    void metadataAndTheTraceFollowAMessageIntoTheOutboxOfItsReceiver() {
+        assertDelivers(
+                command -> {
+                    Tracer.TRACE.set("t-17");
+                    try {
+                        return ledger.submit(command, Map.of("user", "ann"), TIMEOUT)
+                                .toCompletableFuture()
+                                .join();
+                    } finally {
+                        Tracer.TRACE.remove();
+                    }
+                });
+
+        hosts.await(() -> assertThat(CREDITED).contains(Map.of("user", "ann", "trace", "t-17")));
+    }
+
+    @Test
+    void aClientCannotPassItsCommandOffAsAMessage() {
+        Map<String, String> forged = Map.of("ringfence.message", "0 0/0 9/9 1");
+
+        assertThatThrownBy(() -> done(ledger.submit(new Transfer("a", "b", 1), forged, TIMEOUT)))
+                .hasMessageContaining("ringfence.message");
+    }
+
+    @Test
+    void aMessageThatThrowsIsParkedAndPassedUntilTheStateMachineIsCorrected() {
+        String poisoned = hosts.account("x", 1);
+        long before = received(poisoned);
+        hosts.machine.broken = true;
+        done(ledger.submit(new Transfer(hosts.account("a", 0), poisoned, 1), TIMEOUT));
+        done(ledger.submit(new Transfer(hosts.account("a", 0), hosts.account("b", 1), 1), TIMEOUT));
+
+        hosts.await(() -> assertThat(hosts.view("r1").backlog(1).parked()).isOne());
+        hosts.await(() -> assertThat(received(poisoned)).isEqualTo(before + 1));
+
+        hosts.machine.broken = false;
+        hosts.await(() -> assertThat(hosts.view("r1").backlog(1).parked()).isZero());
+        assertThat(received(poisoned)).isEqualTo(before + 2);
+    }
+
+    @Test
+    void theLastNodesCannotBeDrained() {
+        assertDelivers(command -> ledger.submit(command, TIMEOUT).toCompletableFuture().join());
+
+        assertThatThrownBy(() -> done(hosts.partitions("r1").drain("r1", true, TIMEOUT)))
+                .hasMessageContaining("add a node first");
+        assertThatThrownBy(() -> done(hosts.partitions("r1").drain("r9", true, TIMEOUT)))
+                .hasMessageContaining("the nodes are r1");
+    }
+
+    @Test
+    void aGroupWithPartitionsNeedsKeysAndAValidNumber() {
+        assertThatThrownBy(() -> Group.of("alarms", new Alarms()).withPartitions(2))
+                .hasMessageContaining("must implement Partitioned");
+        assertThatThrownBy(() -> hosts.group.withPartitions(65))
+                .hasMessageContaining("from 1 to 64");
+        assertThatThrownBy(() -> hosts.host("r1").group(hosts.group))
+                .hasMessageContaining("ReplicaHost.partitioned");
+    }
+}

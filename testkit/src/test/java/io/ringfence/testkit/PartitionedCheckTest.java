@@ -1,0 +1,150 @@
+package io.ringfence.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.Partitioned;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** {@link PartitionedRun}, and what {@link MachineCheck} finds in partitioned state machines. */
+class PartitionedCheckTest {
+    /** Goes to the key, and from there to the first key of the route. */
+    record Hop(String key, List<String> route, String text) {}
+
+    /** A partition's state is the texts that have ended there. */
+    static class Relay implements Partitioned<String, Hop, String, String> {
+        @Override
+        public String key(Hop hop) {
+            return hop.key();
+        }
+
+        @Override
+        public String empty() {
+            return "";
+        }
+
+        @Override
+        public Decision<String, String> decide(String state, Context context, Hop hop) {
+            if (hop.route().isEmpty()) return arrived(state, hop);
+            List<String> rest = List.copyOf(hop.route().subList(1, hop.route().size()));
+            return send(new Hop(hop.route().get(0), rest, hop.text())).reply("");
+        }
+
+        Decision<String, String> arrived(String state, Hop hop) {
+            return Decision.persist(hop.text(), "");
+        }
+
+        @Override
+        public String apply(String state, String text) {
+            return state + text;
+        }
+    }
+
+    static final class Throwing extends Relay {
+        @Override
+        Decision<String, String> arrived(String state, Hop hop) {
+            throw new IllegalStateException("the account is closed");
+        }
+    }
+
+    static final class Looping extends Relay {
+        @Override
+        Decision<String, String> arrived(String state, Hop hop) {
+            return send(hop).reply("");
+        }
+    }
+
+    /** Assumes that the first of two messages arrives first, although it takes another route. */
+    static final class Hasty extends Relay {
+        @Override
+        public Decision<String, String> decide(String state, Context context, Hop hop) {
+            if (!hop.text().equals("both")) return super.decide(state, context, hop);
+            return send(new Hop(hop.key(), List.of("z"), "("))
+                    .send(new Hop("other", List.of("z"), ")"))
+                    .reply("");
+        }
+    }
+
+    private static Hop any(RandomGenerator random) {
+        return new Hop("k" + random.nextInt(9), List.of("z"), "both");
+    }
+
+    private static String arrivals(long seed) {
+        var run = MachineRun.partitioned(new Relay(), 16).reorder(seed);
+        run.submit(new Hop("a", List.of("z"), "1"));
+        run.submit(new Hop("a", List.of("z"), "2"));
+        run.submit(new Hop("b", List.of("z"), "x"));
+        assertThat(run.inFlight()).hasSize(3);
+        run.deliverAll();
+        assertThat(run.inFlight()).isEmpty();
+        return run.forKey("z").state();
+    }
+
+    @Test
+    void messagesKeepTheirOrderOnlyBetweenTwoPartitions() {
+        assertThat(LongStream.range(0, 30).mapToObj(PartitionedCheckTest::arrivals).distinct())
+                .containsExactlyInAnyOrder("12x", "1x2", "x12");
+    }
+
+    @Test
+    void aMessageThatThrowsStaysInFlight() {
+        var run = MachineRun.partitioned(new Throwing(), 2);
+        run.submit(new Hop("a", List.of("z"), "1"));
+
+        assertThatThrownBy(run::deliverAll).hasMessage("the account is closed");
+        assertThat(run.inFlight()).containsExactly(new Hop("z", List.of(), "1"));
+    }
+
+    @Test
+    void theCheckFindsAMessageThatThrows() {
+        assertThatThrownBy(
+                        () ->
+                                MachineCheck.of(Throwing::new)
+                                        .commands(PartitionedCheckTest::any)
+                                        .seeds(1)
+                                        .run())
+                .hasMessageContainingAll(
+                        "no message throws", "the account is closed", "-Dringfence.seed=1");
+    }
+
+    @Test
+    void theCheckFindsMessagesThatNeverEnd() {
+        assertThatThrownBy(
+                        () ->
+                                MachineCheck.of(Looping::new)
+                                        .commands(PartitionedCheckTest::any)
+                                        .seeds(1)
+                                        .run())
+                .hasMessageContaining("messages end");
+    }
+
+    @Test
+    void theCheckFindsAnInvariantThatOnlyReorderingBreaks() {
+        assertThatThrownBy(
+                        () ->
+                                MachineCheck.of(Hasty::new)
+                                        .commands(PartitionedCheckTest::any)
+                                        .invariant(
+                                                states ->
+                                                        states.stream()
+                                                                .allMatch(
+                                                                        PartitionedCheckTest
+                                                                                ::isNested))
+                                        .seeds(1)
+                                        .run())
+                .hasMessageContainingAll("the invariant holds", "the last steps")
+                .hasMessageNotContaining("partitions: 1;");
+    }
+
+    private static boolean isNested(String brackets) {
+        int depth = 0;
+        for (int i = 0; i < brackets.length() && depth >= 0; i++)
+            depth += brackets.charAt(i) == '(' ? 1 : -1;
+        return depth == 0;
+    }
+}
