@@ -195,13 +195,13 @@
                             <!-- What the manual names, and the values that users build or match. All other types are hidden. -->
                             <sourceFileIncludes>
                                 <include>%regex[(?x)io/ringfence/(package-info | Group | GroupBackup | GroupHandle
-                                    | GuardedTls | HostedGroup | LeaderTask | Readiness | Registration | ReplicaHost
-                                    | ReplicaSetup | ReplicaStatus | Ringfence | RingfenceConfig).java]</include>
+                                    | GuardedTls | HostedGroup | HostedPartitions | LeaderTask | Readiness | Registration
+                                    | ReplicaHost | ReplicaSetup | ReplicaStatus | Ringfence | RingfenceConfig).java]</include>
                                 <include>%regex[(?x)io/ringfence/api/(package-info | AkkaCodec | Applied | Change
                                     | Changes | Codec | Consistency | Context | Decision | EventCodec | EventSourced
                                     | GroupClient | GroupMessage | GroupSession | HashTrieMap | JsonCodec | JsonMapping
-                                    | NotDone | Outcome | RingfenceClient | SnapshotCodec | StateMachine
-                                    | WatchEnded).java]</include>
+                                    | NotDone | Outcome | Partitioned | PartitionedClient | RingfenceClient
+                                    | SnapshotCodec | StateMachine | WatchEnded).java]</include>
                                 <include>%regex[(?x)io/ringfence/api/coordination/(package-info | FencingTokens
                                     | LeaseGroupSetup | RingfenceLease).java]</include>
                                 <include>%regex[(?x)io/ringfence/app/(package-info | Main).java]</include>
@@ -228,7 +228,7 @@
                                 <include>%regex[(?x)io/ringfence/spring/(package-info | ReplicaSetupCustomizer
                                     | RingfenceAutoConfiguration | RingfenceTest).java]</include>
                                 <include>%regex[(?x)io/ringfence/testkit/(package-info | MachineCheck
-                                    | MachineRun).java]</include>
+                                    | MachineRun | PartitionedRun).java]</include>
                             </sourceFileIncludes>
                         </configuration>
                         <executions>

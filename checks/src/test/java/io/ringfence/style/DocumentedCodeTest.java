@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DocumentedCodeTest {
     private static final String API = "docs/use/java-api.md";
     private static final String SPRING = "docs/use/spring-boot.md";
+    private static final String PARTITIONS = "docs/use/partitions.md";
     private static final String EXAMPLE = "examples/spring-boot/";
 
     /** Each has a test of its own. */
@@ -44,6 +45,7 @@ class DocumentedCodeTest {
                     "docs/use/tutorial.md",
                     "docs/use/existing-cluster.md",
                     "docs/use/java-client.md",
+                    PARTITIONS,
                     SPRING);
 
     private static final String DOWNING = "akka.cluster.downing-provider-class";
@@ -218,6 +220,20 @@ class DocumentedCodeTest {
                         blocks("README.md", "groovy")
                                 .get(0)
                                 .replace("ringfence-node", "ringfence-spring-boot-starter"));
+    }
+
+    @Test
+    void theCodeForPartitionsIsThatOfTheBank() {
+        String bank =
+                Stream.of(
+                                "main/java/bank/Accounts",
+                                "main/java/bank/Main",
+                                "test/java/bank/AccountsTest")
+                        .map(name -> Pages.text("examples/bank/src/" + name + ".java"))
+                        .collect(Collectors.joining());
+        assertThat(blocks(PARTITIONS, "java"))
+                .hasSize(4)
+                .allSatisfy(code -> assertThat(bank).containsIgnoringWhitespaces(code));
     }
 
     @Test

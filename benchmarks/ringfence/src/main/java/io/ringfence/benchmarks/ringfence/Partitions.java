@@ -18,8 +18,13 @@ public final class Partitions {
     private static final int SMALL_HEAP_MEBIBYTES = 256;
     private static final int HEAP_MEBIBYTES = 512;
     private static final int OUTSTANDING = 576;
-    private static final int WARM_UP_SECONDS = 40;
-    private static final int TURN_SECONDS = 8;
+    private static final int WRITES_A_SECOND = 1_000;
+
+    /** The nodes are warmed with about equally many writes each. */
+    private static final int WARM_UP_SECONDS_PER_NODE = 10;
+
+    private static final int WARM_UP_OUTSTANDING = 4_096;
+    private static final int TURN_SECONDS = 6;
     private static final int TURNS = 5;
 
     private Partitions() {}
@@ -61,21 +66,42 @@ public final class Partitions {
                 PartitionsCluster six = new PartitionsCluster(6, true, HEAP_MEBIBYTES)) {
             for (PartitionsCluster each : List.of(three, six)) {
                 each.startAll();
-                each.askAll("load k " + WARM_UP_SECONDS + " " + OUTSTANDING / each.size());
+                each.askService(
+                        "load k "
+                                + WARM_UP_SECONDS_PER_NODE * each.size()
+                                + " "
+                                + WARM_UP_OUTSTANDING);
             }
             for (PartitionsCluster each : List.of(three, six)) printIdle(each);
-            List<Double> ratios = new ArrayList<>();
-            for (int turn = 0; turn < TURNS; turn++) {
-                double before = busiestMicros(three, "k", TURN_SECONDS);
-                ratios.add(busiestMicros(six, "k", TURN_SECONDS) / before);
-            }
-            System.out.printf(
-                    Locale.ROOT,
-                    "CPU time of the busiest node for a write, 6 : 3 nodes: %.2f%n",
-                    median(ratios));
+            compareCpu(
+                    three,
+                    six,
+                    "at the same rate",
+                    "pace k " + TURN_SECONDS + " " + WRITES_A_SECOND);
+            compareCpu(
+                    three,
+                    six,
+                    "as fast as they can",
+                    "load k " + TURN_SECONDS + " " + OUTSTANDING);
             System.out.println("writes that each send a message, the first time to warm up:");
-            for (int turn = 0; turn < 2; turn++) busiestMicros(six, "m", 2 * TURN_SECONDS);
+            for (int turn = 0; turn < 2; turn++)
+                busiestMicros(six, "load m " + 2 * TURN_SECONDS + " " + OUTSTANDING);
         }
+    }
+
+    private static void compareCpu(
+            PartitionsCluster three, PartitionsCluster six, String title, String load)
+            throws IOException {
+        List<Double> ratios = new ArrayList<>();
+        for (int turn = 0; turn < TURNS; turn++) {
+            double before = busiestMicros(three, load);
+            ratios.add(busiestMicros(six, load) / before);
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "CPU time of the busiest node for a write, %s, 6 : 3 nodes: %.2f%n",
+                title,
+                median(ratios));
     }
 
     private static void printIdle(PartitionsCluster cluster)
@@ -90,16 +116,14 @@ public final class Partitions {
                 micros / cluster.size() / TURN_SECONDS / 10_000);
     }
 
-    /** Each node runs an equal share of the clients. */
-    private static double busiestMicros(PartitionsCluster cluster, String prefix, int seconds)
-            throws IOException {
+    private static double busiestMicros(PartitionsCluster cluster, String load) throws IOException {
         long[] before = cluster.cpuMicros();
-        List<List<String>> results =
-                cluster.askAll(
-                        "load " + prefix + " " + seconds + " " + OUTSTANDING / cluster.size());
+        long startNanos = System.nanoTime();
+        List<String> result = cluster.askService(load);
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
         long[] after = cluster.cpuMicros();
-        double done = results.stream().mapToLong(words -> Long.parseLong(words.get(0))).sum();
-        long failed = results.stream().mapToLong(words -> Long.parseLong(words.get(1))).sum();
+        double done = Long.parseLong(result.get(0));
+        long failed = Long.parseLong(result.get(1));
         long[] used =
                 IntStream.range(0, cluster.size())
                         .mapToLong(node -> after[node] - before[node])

@@ -23,6 +23,7 @@ final class PartitionsCluster implements AutoCloseable {
     private final Process[] hosts;
     private final boolean partitioned;
     private final int heapMebibytes;
+    private Process service;
 
     PartitionsCluster(int nodes, boolean partitioned, int heapMebibytes) throws IOException {
         this.hosts = new Process[nodes];
@@ -43,22 +44,43 @@ final class PartitionsCluster implements AutoCloseable {
 
     void start(int node) throws IOException {
         hosts[node] =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xms" + heapMebibytes + "m",
-                                "-Xmx" + heapMebibytes + "m",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                PartitionsHost.class.getName(),
-                                "r" + node,
-                                directory.resolve("r" + node).toString(),
-                                addresses.get(node),
-                                String.join(",", addresses),
-                                String.valueOf(partitioned))
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
+                launch(
+                        "r" + node,
+                        PartitionsHost.class,
+                        "r" + node,
+                        directory.resolve("r" + node).toString(),
+                        addresses.get(node),
+                        String.join(",", addresses),
+                        String.valueOf(partitioned));
+    }
+
+    private Process launch(String name, Class<?> main, String... arguments) throws IOException {
+        List<String> words = new ArrayList<>();
+        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        words.addAll(
+                List.of(
+                        "-Xms" + heapMebibytes + "m",
+                        "-Xmx" + heapMebibytes + "m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1"));
+        words.addAll(
+                List.of(
+                        "-XX:+IgnoreUnrecognizedVMOptions",
+                        "-XX:+UseTransparentHugePages",
+                        "-XX:+AlwaysPreTouch"));
+        words.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        words.addAll(List.of(arguments));
+        return new ProcessBuilder(words)
+                .redirectError(
+                        ProcessBuilder.Redirect.appendTo(directory.resolve(name + ".log").toFile()))
+                .start();
+    }
+
+    /** Asks a {@link PartitionsService}, whose CPU time belongs to no node. */
+    List<String> askService(String line) throws IOException {
+        if (service == null) service = launch("service", PartitionsService.class, addresses.get(0));
+        service.outputWriter().append(line + "\n").flush();
+        return result(service, "service");
     }
 
     void kill(int node) {
@@ -99,12 +121,17 @@ final class PartitionsCluster implements AutoCloseable {
     }
 
     private List<String> result(int node) throws IOException {
-        BufferedReader output = hosts[node].inputReader();
+        return result(hosts[node], "r" + node);
+    }
+
+    private List<String> result(Process process, String name) throws IOException {
+        BufferedReader output = process.inputReader();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             if (line.startsWith(PartitionsHost.RESULT))
                 return List.of(line.substring(PartitionsHost.RESULT.length()).split(" ", -1));
         }
-        throw new IOException("r" + node + " has exited; its messages are above");
+        throw new IOException(
+                name + " has exited:\n" + Files.readString(directory.resolve(name + ".log")));
     }
 
     /** The CPU time of each node so far, with that of its PostgreSQL. */
@@ -126,7 +153,10 @@ final class PartitionsCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        List<Process> started = Stream.of(hosts).filter(Objects::nonNull).toList();
+        List<Process> started =
+                Stream.concat(Stream.of(service), Stream.of(hosts))
+                        .filter(Objects::nonNull)
+                        .toList();
         started.forEach(Process::destroy);
         started.forEach(host -> host.onExit().join());
         Directories.delete(directory);

@@ -26,11 +26,13 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -40,7 +42,7 @@ public final class PartitionsHost {
     static final int PARTITIONS = 24;
     private static final int VALUE_BYTES = 2_048;
     private static final int FILL_BATCH = 64;
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(5);
     private static final Executor AFTER_A_PAUSE =
             CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
@@ -89,11 +91,12 @@ public final class PartitionsHost {
     /** Takes its id, its directory, its address, the seed nodes, and whether it has partitions. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         String[] seeds = arguments[3].split(",", -1);
-        var whole =
-                Group.of("map", new KeyedMap())
-                        .withVoters(
-                                IntStream.range(0, seeds.length).mapToObj(n -> "r" + n).toList());
-        var group = Boolean.parseBoolean(arguments[4]) ? whole.withPartitions(PARTITIONS) : whole;
+        List<String> voters = IntStream.range(0, seeds.length).mapToObj(n -> "r" + n).toList();
+        var map =
+                Boolean.parseBoolean(arguments[4])
+                        ? Group.of("map", new KeyedMap()).withPartitions(PARTITIONS)
+                        : Group.of("map", new EventMap());
+        var group = map.withVoters(voters);
         try (var host =
                 ReplicaSetup.of(group, Path.of(arguments[1]))
                         .withNode(arguments[0], arguments[2])
@@ -113,7 +116,7 @@ public final class PartitionsHost {
             case "ready" -> host.readiness().toCompletableFuture().join().ready();
             case "leaders" -> leaders();
             case "fill" -> fill();
-            case "load" -> load(words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+            case "load" -> load(host::submit, words);
             case "probe" -> startProbes();
             case "delays" -> stopProbes();
             default -> throw new IllegalArgumentException(words[0]);
@@ -166,25 +169,29 @@ public final class PartitionsHost {
                 && overloaded.full();
     }
 
-    /** The writes that were done, and those that failed. */
-    private String load(String prefix, int seconds, int outstanding) throws InterruptedException {
+    /**
+     * Returns the writes that were done, and those that failed.
+     *
+     * @param words "load", the prefix of the keys, the seconds, and the outstanding writes
+     */
+    static String load(
+            BiFunction<Command, Duration, CompletionStage<Outcome<Reply>>> client, String[] words)
+            throws InterruptedException {
         ClosedLoop loop =
                 ClosedLoop.start(
                         () ->
-                                host.submit(
-                                                new Put(
-                                                        prefix
-                                                                + ThreadLocalRandom.current()
-                                                                        .nextInt(10_000),
-                                                        "v"),
-                                                TIMEOUT)
+                                client.apply(anyWrite(words[1]), TIMEOUT)
                                         .toCompletableFuture()
                                         .thenApply(Outcome::orElseThrow),
-                        outstanding);
-        TimeUnit.SECONDS.sleep(seconds);
+                        Integer.parseInt(words[3]));
+        TimeUnit.SECONDS.sleep(Integer.parseInt(words[2]));
         loop.stop();
         ClosedLoop.Measured measured = loop.measured();
         return measured.done() + " " + measured.failed();
+    }
+
+    static Command anyWrite(String prefix) {
+        return new Put(prefix + ThreadLocalRandom.current().nextInt(10_000), "v");
     }
 
     /** Writes to each partition ten times a second. */
