@@ -330,8 +330,9 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     public <D, S> HostedPartitions<D, S> partitioned(Group<?, D, S> group) {
         for (HostedGroup<?, ?> each : all) {
             HostedPartitions<?, ?> partitions = each.partitions().orElse(null);
-            if (partitions != null && partitions.description().equals(group))
+            if (partitions != null && partitions.description().equals(group)) {
                 return (HostedPartitions<D, S>) partitions;
+            }
         }
         throw new IllegalArgumentException(
                 "this host was not started with partitions of "

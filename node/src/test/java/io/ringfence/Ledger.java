@@ -86,15 +86,17 @@ public class Ledger
                     .persist(new Debited(pair, c.cents()), Totals.NONE);
         }
         if (command instanceof Credit c) {
-            if (broken && c.account().startsWith("x"))
+            if (broken && c.account().startsWith("x")) {
                 throw new IllegalStateException("broken for " + c.account());
+            }
             Event event = new Credited(c.from() + ">" + c.account(), c.number(), c.cents());
             return publishes
                     ? Decision.publish(CREDITS).persist(event, Totals.NONE)
                     : Decision.persist(event, Totals.NONE);
         }
-        if (command instanceof Note c)
+        if (command instanceof Note c) {
             return Decision.persist(new Noted(c.account(), c.text()), Totals.NONE);
+        }
         return Decision.reply(book.totals());
     }
 

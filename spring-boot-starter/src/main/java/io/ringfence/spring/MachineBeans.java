@@ -34,8 +34,9 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
     Group<?, ?, ?> group(String name, IntSupplier partitions) {
         Object machine = beans.getBean(name);
         if (machine instanceof Partitioned<?, ?, ?, ?> keyed) {
-            if (isPartitioned(name))
+            if (isPartitioned(name)) {
                 return Group.of(name, keyed).withPartitions(partitions.getAsInt());
+            }
             throw new StartupException(
                     "declare the bean " + name + " with its own class, or as Partitioned");
         }

@@ -100,8 +100,9 @@ final class Leaders<S, C, E, R> {
     private Speculative<S> receive(Speculative<S> before, LogEntry input, List<LogEntry> log) {
         Speculative<S> ahead =
                 new Speculative<>(before.state(), before.timers(), before.aheadMillis(), List.of());
-        for (Object message : before.messages().stream().limit(FIRINGS_MAX).toList())
+        for (Object message : before.messages().stream().limit(FIRINGS_MAX).toList()) {
             ahead = decide(ahead, input, (C) message, log);
+        }
         return ahead;
     }
 

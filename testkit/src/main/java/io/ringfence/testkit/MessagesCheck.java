@@ -116,14 +116,16 @@ record MessagesCheck<S, C, E, R>(
 
         private void rest() {
             for (int count = 0; deliverOne(-1); count++) {
-                if (count == MESSAGES_MAX)
+                if (count == MESSAGES_MAX) {
                     throw violation(
                             Property.MESSAGES_END,
                             MESSAGES_MAX + " messages have followed each other");
+                }
             }
             try {
-                if (!invariant.test(run.states()))
+                if (!invariant.test(run.states())) {
                     throw violation(Property.INVARIANT_HOLDS, "it is false");
+                }
             } catch (AssertionError e) {
                 throw violation(Property.INVARIANT_HOLDS, String.valueOf(e.getMessage()))
                         .causedBy(e);

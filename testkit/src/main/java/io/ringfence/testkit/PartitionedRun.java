@@ -116,9 +116,10 @@ public final class PartitionedRun<S, C, E, R> {
      */
     public void deliverAll() {
         for (int delivered = 0; deliverOne().isPresent(); delivered++) {
-            if (delivered == MESSAGES_MAX)
+            if (delivered == MESSAGES_MAX) {
                 throw new IllegalStateException(
                         "the messages have not ended after " + MESSAGES_MAX);
+            }
         }
     }
 

@@ -143,8 +143,9 @@ class PartitionedCheckTest {
 
     private static boolean isNested(String brackets) {
         int depth = 0;
-        for (int i = 0; i < brackets.length() && depth >= 0; i++)
+        for (int i = 0; i < brackets.length() && depth >= 0; i++) {
             depth += brackets.charAt(i) == '(' ? 1 : -1;
+        }
         return depth == 0;
     }
 }

@@ -118,8 +118,9 @@ class ScalingIT {
                 "the moves have finished",
                 Duration.ofMinutes(10),
                 () -> {
-                    if (faults < last)
+                    if (faults < last) {
                         ledger.moving().stream().findFirst().ifPresent(this::disturb);
+                    }
                     return finished.getAsBoolean();
                 });
     }

@@ -238,8 +238,9 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
 
     /** The nodes of a partition also change without an event of the cluster. */
     private Behavior<LeadershipTransferMessage> onNodeJoined() {
-        if (shared.isPartition())
+        if (shared.isPartition()) {
             localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
+        }
         return decide(new ManagerMessage.NodeJoined());
     }
 

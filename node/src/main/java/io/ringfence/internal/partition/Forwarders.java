@@ -34,9 +34,10 @@ final class Forwarders {
         Behavior<Void> parent =
                 Behaviors.setup(
                         context -> {
-                            for (String name : NAMES)
+                            for (String name : NAMES) {
                                 context.spawn(
                                         forwarder(name), name, DispatcherSelector.sameAsParent());
+                            }
                             return Behaviors.empty();
                         });
         system.systemActorOf(
@@ -58,8 +59,9 @@ final class Forwarders {
     /** Forwards to the children of that actor. */
     void to(ActorRef<?> replica) {
         Map<String, ActorRef<Object>> children = new HashMap<>();
-        for (String name : NAMES)
+        for (String name : NAMES) {
             children.put(name, resolver.resolveActorRef(replica.path().child(name).toString()));
+        }
         targets = children;
     }
 

@@ -104,11 +104,12 @@ final class LeaderDuties {
                                                                 rule.apply(
                                                                         now.result(),
                                                                         known.result());
-                                                        if (change.isPresent())
+                                                        if (change.isPresent()) {
                                                             return replica.change(
                                                                     change.get(),
                                                                     known.at(),
                                                                     TableClient.TIMEOUT);
+                                                        }
                                                     }
                                                     return Requester.rejected(
                                                             new Rejection.NotServing(

@@ -135,7 +135,9 @@ final class Line {
                     sending = false;
                     if (!(read instanceof Outcome.Done<Members>) || !run.replica.leads()) return;
                     String why =
-                            "the receiver has taken messages up to %s, and the sender expects %s, so one of them has lost entries. To continue with both as they are, run: ringfence outbox accept %s"
+                            ("the receiver has taken messages up to %s, and the sender expects %s,"
+                                 + " so one of them has lost entries. To continue with both as they"
+                                 + " are, run: ringfence outbox accept %s")
                                     .formatted(receipt, channel.position(), channel.outbox());
                     if (!stopped) LOG.error("{} have stopped: {}", subject(), why);
                     stopped = true;
@@ -146,8 +148,9 @@ final class Line {
     private Optional<Duration> acknowledge(PendingEffects committed) {
         Optional<Acknowledgement> due = channel.acknowledgement(committed);
         if (acknowledging || due.isEmpty()) return Optional.empty();
-        if (unacknowledged < BATCH_MAX / 4 && !acknowledgeAt.isOver())
+        if (unacknowledged < BATCH_MAX / 4 && !acknowledgeAt.isOver()) {
             return Optional.of(acknowledgeAt.left());
+        }
         acknowledging = true;
         unacknowledged = 0;
         run.acknowledge(

@@ -123,8 +123,9 @@ public final class NodePartitions<C, R> {
             round();
             lastFailure = "";
         } catch (RuntimeException e) {
-            if (!e.toString().equals(lastFailure))
+            if (!e.toString().equals(lastFailure)) {
                 LOG.warn("the partitions of {} cannot be checked now", host.group(), e);
+            }
             lastFailure = e.toString();
         }
     }
@@ -192,8 +193,9 @@ public final class NodePartitions<C, R> {
     /** Ready when every replica that votes on this node is. */
     public Readiness readiness() {
         List<Row> rows = table.newest().rows();
-        if (rows.isEmpty())
+        if (rows.isEmpty()) {
             return new Readiness(false, "the partitions wait for all initial nodes");
+        }
         List<Integer> own =
                 IntStream.range(0, rows.size())
                         .filter(p -> rows.get(p).nodes().contains(host.here()))
@@ -230,8 +232,9 @@ public final class NodePartitions<C, R> {
         return table.read(within)
                 .thenApply(
                         read -> {
-                            if (read instanceof Outcome.Rejected<Placement> rejected)
+                            if (read instanceof Outcome.Rejected<Placement> rejected) {
                                 return Optional.of(rejected.rejection());
+                            }
                             return leaving.stream()
                                     .flatMap(
                                             node ->
@@ -258,8 +261,9 @@ public final class NodePartitions<C, R> {
         return table.submit(new PlacementChange.Pause(), end.left())
                 .thenCompose(
                         paused -> {
-                            if (!(paused instanceof Outcome.Done<Placement> done))
+                            if (!(paused instanceof Outcome.Done<Placement> done)) {
                                 return CompletableFuture.completedFuture(Requester.notDone(paused));
+                            }
                             long pause = done.result().pause();
                             return markWhenQuiet(pause, end)
                                     .thenCompose(

@@ -58,8 +58,9 @@ public record NodeReport(
         static Replica of(int partition, GroupContext shared) {
             PublishedState published = shared.published();
             PublishedState.View view = published.replica().orElse(null);
-            if (view == null)
+            if (view == null) {
                 return new Replica(partition, "starting", false, 0, 0, -1, Backlog.NONE);
+            }
             ReplicaState state = view.state();
             ReplicaRole role = ReplicaStatusMapper.role(state, view.volatileState(), published);
             Optional<Resync> resync = view.volatileState().resync();

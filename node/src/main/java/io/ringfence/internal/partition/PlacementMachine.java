@@ -61,8 +61,9 @@ public record PlacementMachine()
 
         @Override
         public Request decodeCommand(byte[] bytes) {
-            if (Partition.COUNT_QUERY.equals(Payload.wrap(bytes)))
+            if (Partition.COUNT_QUERY.equals(Payload.wrap(bytes))) {
                 return new Request(Optional.empty());
+            }
             try {
                 return json.decodeCommand(bytes);
             } catch (IllegalArgumentException e) {

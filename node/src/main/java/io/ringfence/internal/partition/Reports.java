@@ -79,8 +79,9 @@ final class Reports {
     /** Receives the reports of those nodes from now on. For one thread. */
     void follow(Set<String> nodes) {
         for (String node : nodes) {
-            if (subscribed.add(node))
+            if (subscribed.add(node)) {
                 replicator.tell(new Replicator.Subscribe<>(key(node), listener), listener);
+            }
         }
     }
 

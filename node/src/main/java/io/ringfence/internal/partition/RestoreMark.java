@@ -56,11 +56,13 @@ public record RestoreMark(String backup, int partitions, List<String> voters) {
 
     /** Why a new cluster with that layout cannot start from what was restored. */
     Optional<String> conflictWith(Layout layout) {
-        if (backup.isEmpty())
+        if (backup.isEmpty()) {
             return Optional.of(
                     "its restore did not complete: empty its data directory, and restore again");
-        if (partitions == layout.partitions() && voters.equals(layout.voters()))
+        }
+        if (partitions == layout.partitions() && voters.equals(layout.voters())) {
             return Optional.empty();
+        }
         return Optional.of(
                 "it was restored with %s partitions on %s, but has %s partitions on %s"
                         .formatted(partitions, voters, layout.partitions(), layout.voters()));

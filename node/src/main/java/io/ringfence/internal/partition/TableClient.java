@@ -48,8 +48,9 @@ final class TableClient {
         seen(replica.handle().query(READ, Consistency.LOCAL, TIMEOUT))
                 .thenAccept(
                         outcome -> {
-                            if (!(outcome instanceof Outcome.Done<Placement>))
+                            if (!(outcome instanceof Outcome.Done<Placement>)) {
                                 readAt = EntryId.ZERO;
+                            }
                         });
     }
 

@@ -75,8 +75,9 @@ public final class MoveRules {
                                                 && !table.isDraining(node))
                         .toList();
         if (candidates.stream()
-                .anyMatch(node -> members.learners().get(ReplicaId.of(node)).votes()))
+                .anyMatch(node -> members.learners().get(ReplicaId.of(node)).votes())) {
             return Optional.empty();
+        }
         return candidates.stream()
                 .min(
                         Comparator.comparingInt(

@@ -62,8 +62,9 @@ public record Planner(
                     || 2 * reachable <= row.nodes().size()) continue;
             for (String to : table.nodes().keySet()) {
                 if (!isTarget(to) || row.involves(to) || !hasRoom.test(to, p)) continue;
-                for (String from : row.nodes())
+                for (String from : row.nodes()) {
                     options.add(option(p, new Row.Move(from, to), counts));
+                }
             }
         }
         return options;

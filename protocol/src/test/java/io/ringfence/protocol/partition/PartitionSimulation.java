@@ -38,8 +38,9 @@ final class PartitionSimulation {
         this.world = new SimWorld(seed, PARTITIONS, rules);
         List<String> names = IntStream.range(0, NODES).mapToObj(n -> "r" + (10 + n)).toList();
         Layout layout = new Layout(PARTITIONS, names.subList(0, INITIAL), new TreeMap<>(), "");
-        for (int n = 0; n < NODES; n++)
+        for (int n = 0; n < NODES; n++) {
             world.hosts.put(names.get(n), new SimHost(world, names.get(n), "z" + n % 4, layout));
+        }
         this.hosts = List.copyOf(world.hosts.values());
     }
 
@@ -133,8 +134,9 @@ final class PartitionSimulation {
     }
 
     private void drain(String node, boolean draining) {
-        if (world.table.now().nodes().containsKey(node))
+        if (world.table.now().nodes().containsKey(node)) {
             world.table.apply(new PlacementChange.Drain(node, draining));
+        }
     }
 
     private boolean isGivenUp(String node) {
@@ -218,7 +220,7 @@ final class PartitionSimulation {
         if (table.nodes().size() < NODES) return Optional.of("not all nodes are in the table");
         for (int p = 0; p < PARTITIONS; p++) {
             Optional<String> why = unrest(table, p);
-            if (why.isPresent())
+            if (why.isPresent()) {
                 return Optional.of(
                         "partition "
                                 + p
@@ -228,6 +230,7 @@ final class PartitionSimulation {
                                 + table.rows().get(p)
                                 + ", "
                                 + world.books.get(p).members());
+            }
         }
         Set<String> up =
                 world.hosts.keySet().stream()
@@ -241,8 +244,9 @@ final class PartitionSimulation {
     private Optional<String> unrest(Placement table, int p) {
         Row row = table.rows().get(p);
         SimBook book = world.books.get(p);
-        if (row.move().isPresent() || row.nodes().stream().anyMatch(table::isDraining))
+        if (row.move().isPresent() || row.nodes().stream().anyMatch(table::isDraining)) {
             return Optional.of("has to move");
+        }
         if (book.members()
                 .filter(
                         members ->
@@ -257,13 +261,16 @@ final class PartitionSimulation {
                         .toList())) {
             return Optional.of("has data on other nodes than its row");
         }
-        if (table.zoneConflicts(row.nodes()) > 0)
+        if (table.zoneConflicts(row.nodes()) > 0) {
             return Optional.of("has two replicas in one zone");
-        if (!world.hosts.get(row.nodes().get(0)).leads(p))
+        }
+        if (!world.hosts.get(row.nodes().get(0)).leads(p)) {
             return Optional.of("is not led by its first node");
+        }
         for (int to = 0; to < PARTITIONS; to++) {
-            if (book.latest().state().get(to) != world.books.get(to).receivedFrom(p))
+            if (book.latest().state().get(to) != world.books.get(to).receivedFrom(p)) {
                 return Optional.of("has messages that have not arrived at " + to);
+            }
         }
         return book.latest().effects().outboxBytes() > 0
                 ? Optional.of("has messages in an outbox")

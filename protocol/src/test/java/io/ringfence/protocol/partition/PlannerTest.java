@@ -59,8 +59,9 @@ class PlannerTest {
                 report(p, table.rows().get(p).planned());
                 moves++;
             }
-            for (var change = next(); change.isPresent(); change = next())
+            for (var change = next(); change.isPresent(); change = next()) {
                 table = table.after(change.get());
+            }
             assertThat(moves).isLessThan(1_000);
         } while (table.rows().stream().anyMatch(row -> row.move().isPresent()));
         return moves;
@@ -157,11 +158,12 @@ class PlannerTest {
         List<String> voters = List.of("r0", "r1", "r2");
         Layout restored = new Layout(4, voters, new TreeMap<>(), "b1");
         Layout empty = new Layout(4, voters, new TreeMap<>(), "");
-        for (String node : voters)
+        for (String node : voters) {
             table =
                     table.after(
                             new PlacementChange.Register(
                                     node, "", node.equals("r2") ? empty : restored));
+        }
 
         assertThat(table.rows()).isEmpty();
         assertThat(table.refusal("r0", restored)).isEmpty();

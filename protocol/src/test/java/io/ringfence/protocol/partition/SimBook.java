@@ -154,12 +154,13 @@ final class SimBook {
             String[] words = event.utf8().split(" ", -1);
             int other = Integer.parseInt(words[1]);
             if (words[0].equals("to")) sent = incremented(sent, other);
-            else
+            else {
                 require(
                         Integer.parseInt(words[2]) == ++received[other],
                         ONCE,
                         partition,
                         event.utf8());
+            }
         }
         PendingEffects effects =
                 before.effects()

@@ -87,9 +87,9 @@ final class SimHost {
                 millis,
                 () -> {
                     if (of != life || !running) return;
-                    if (world.nowMillis < pausedUntilMillis)
+                    if (world.nowMillis < pausedUntilMillis) {
                         later(pausedUntilMillis - world.nowMillis, action);
-                    else action.run();
+                    } else action.run();
                 });
     }
 
@@ -145,15 +145,17 @@ final class SimHost {
 
     private void tick() {
         later(TICK_MILLIS, this::tick);
-        if (world.nowMillis >= staleUntilMillis && !isolated && world.table.serves())
+        if (world.nowMillis >= staleUntilMillis && !isolated && world.table.serves()) {
             copy = world.table.now();
+        }
         up =
                 world.hosts.values().stream()
                         .filter(this::reaches)
                         .map(host -> host.name)
                         .collect(Collectors.toSet());
-        if (!copy.knows(name, zone, layout))
+        if (!copy.knows(name, zone, layout)) {
             submit("registering", new PlacementChange.Register(name, zone, layout));
+        }
         for (int p = 0; p < copy.rows().size() && running; p++) {
             if (!busy.contains("hosting " + p)) step(p, copy.rows().get(p), Optional.empty());
         }
@@ -161,11 +163,12 @@ final class SimHost {
             replica.tick(
                     new Local.Tick(
                             world.nowMillis, 1_000_000 + world.nowMillis, world.chance.nextLong()));
-            if (replica.isRunning())
+            if (replica.isRunning()) {
                 replica.leadership
                         .fence()
                         .filter(fence -> fence.index().value() <= replica.applied)
                         .ifPresent(fence -> lead(replica, fence));
+            }
         }
     }
 
@@ -262,10 +265,11 @@ final class SimHost {
                         replica.applied);
         if (report.isPresent()) submit("leading " + p, report.get());
         else if (MoveRules.change(row, replica.latestMembers()).isPresent()) change(p);
-        else
+        else {
             MoveRules.leader(copy, row, up)
                     .filter(node -> !node.equals(name))
                     .ifPresent(node -> replica.leadership.yieldTo(ReplicaId.of(node)));
+        }
     }
 
     private void change(int p) {

@@ -112,16 +112,16 @@ final class SimLeadership {
         manager = decision.state();
         for (ManagerAction action : decision.actions()) {
             if (action instanceof ManagerAction.StartLeader a) start(a.resigned());
-            else if (action instanceof ManagerAction.StopLeader)
+            else if (action instanceof ManagerAction.StopLeader) {
                 replica.later(0, () -> stop(Optional.empty()));
-            else if (action instanceof ManagerAction.ReportLost a)
+            } else if (action instanceof ManagerAction.ReportLost a) {
                 replica.later(
                         0,
                         () ->
                                 replica.on(
                                         replica.host,
                                         new MembershipMessage.LeaderNodeLost(a.replica())));
-            else checkIn(((ManagerAction.CheckIn) action).delayMillis());
+            } else checkIn(((ManagerAction.CheckIn) action).delayMillis());
         }
     }
 
@@ -158,8 +158,9 @@ final class SimLeadership {
     }
 
     void yieldTo(ReplicaId to) {
-        if (Successors.obstacle(leader, to).isPresent() || !Successors.isCaughtUp(leader, to))
+        if (Successors.obstacle(leader, to).isPresent() || !Successors.isCaughtUp(leader, to)) {
             return;
+        }
         world.count("leaders moved");
         stop(Optional.of(to));
     }
@@ -177,8 +178,9 @@ final class SimLeadership {
         if (!before.equals(present)) on(new MembershipMessage.ReplicasPresent(present));
         if (!before.containsAll(present)) decide(new ManagerMessage.NodeJoined());
         for (ReplicaId each : before) {
-            if (!present.contains(each) && !world.hosts.get(each.name()).running)
+            if (!present.contains(each) && !world.hosts.get(each.name()).running) {
                 decide(new ManagerMessage.NodeLost(each));
+            }
         }
         on(tick);
     }
@@ -258,10 +260,11 @@ final class SimLeadership {
             replica.send(a.to(), other -> other.on(replica.host, a.message()));
         } else if (action instanceof LeaderAction.Accept a) {
             accepted.put(a.entry(), a.request());
-            if (world.rules.respondsBeforeCommit())
+            if (world.rules.respondsBeforeCommit()) {
                 respond(
                         a.request(),
                         leader.replication().orElseThrow().log().entry(a.entry().index()));
+            }
         } else if (action instanceof LeaderAction.Reject a) {
             if (a.rejection() instanceof Rejection.Overloaded) world.count("overloaded");
             requests.remove(a.request());

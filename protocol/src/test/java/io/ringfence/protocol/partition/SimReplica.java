@@ -122,15 +122,16 @@ final class SimReplica {
             host.crash();
             return;
         }
-        if (events.stream().anyMatch(Event.SnapshotInstalled.class::isInstance))
+        if (events.stream().anyMatch(Event.SnapshotInstalled.class::isInstance)) {
             world.count("snapshots installed");
+        }
         boolean unasked = message instanceof Local || message instanceof SnapshotChunkMessage;
         for (Action action : decision.actions()) {
-            if (action instanceof Action.Reply a)
+            if (action instanceof Action.Reply a) {
                 reply(
                         unasked ? a.response().leader().replica() : ReplicaId.of(sender.name),
                         a.response());
-            else perform(action);
+            } else perform(action);
         }
         leadership.afterReplica();
     }
@@ -145,10 +146,11 @@ final class SimReplica {
         else if (action instanceof Action.Apply a) apply(a.commitIndex());
         else if (action instanceof Action.Reset) applied = 0;
         else if (action instanceof Action.Restore a) applied = a.snapshot().index().value();
-        else if (action instanceof Action.ReportCritical a)
+        else if (action instanceof Action.ReportCritical a) {
             SimWorld.require(false, "nothing is critical", partition, a.sentence());
-        else if (!(action instanceof Action.Report || action instanceof Action.ReportDiscarded))
+        } else if (!(action instanceof Action.Report || action instanceof Action.ReportDiscarded)) {
             performOnStore(action);
+        }
     }
 
     private void apply(Index commit) {

@@ -65,8 +65,9 @@ final class PartitionCount {
     }
 
     private CompletionStage<Outcome<Integer>> paced(Outcome<Integer> outcome) {
-        if (outcome instanceof Outcome.Done<Integer>)
+        if (outcome instanceof Outcome.Done<Integer>) {
             return CompletableFuture.completedFuture(outcome);
+        }
         return table.callbacks()
                 .deliver(CompletableFuture.supplyAsync(() -> outcome, AFTER_A_PAUSE));
     }

@@ -113,8 +113,9 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
                     return used.submit(command, metadata, deadline)
                             .thenCompose(
                                     outcome -> {
-                                        if (!SessionRequester.hasExpired(outcome))
+                                        if (!SessionRequester.hasExpired(outcome)) {
                                             return CompletableFuture.completedFuture(outcome);
+                                        }
                                         sessions.remove(number, used);
                                         return session(number).submit(command, metadata, deadline);
                                     });

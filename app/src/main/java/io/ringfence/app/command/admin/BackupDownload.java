@@ -39,8 +39,9 @@ record BackupDownload(NodeCalls client, Console console, LongFunction<LongConsum
                 Optional<HttpResponse> refusal = response.errorResponse();
                 if (refusal.isEmpty()) return save(response.body(IDLE_TIMEOUT), out);
                 String detail = NodeCalls.detail(refusal.get());
-                if (refusal.get().status() != UNAVAILABLE || end.isOver())
+                if (refusal.get().status() != UNAVAILABLE || end.isOver()) {
                     throw new IOException(detail);
+                }
                 console.err().println(detail);
             }
         }

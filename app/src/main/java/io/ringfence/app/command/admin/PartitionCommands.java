@@ -194,8 +194,9 @@ public final class PartitionCommands {
         }
 
         private boolean isEmpty(JsonNode all) {
-            if (!own(all).path("draining").asBoolean())
+            if (!own(all).path("draining").asBoolean()) {
                 throw new CommandFailure(Exit.REJECTED, node + " is no longer draining");
+            }
             int left = own(all).path("replicas").asInt();
             if (left == 0) return true;
             String line =

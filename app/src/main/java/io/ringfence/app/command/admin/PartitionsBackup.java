@@ -49,12 +49,14 @@ record PartitionsBackup(BackupCommand command, Path directory) {
     private void requireEmpty() throws IOException {
         String wanted =
                 "a group with partitions is saved to a new or empty directory, and " + directory;
-        if (Files.exists(directory) && !Files.isDirectory(directory))
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
             throw new CommandFailure(Exit.USAGE, wanted + " is a file");
+        }
         Files.createDirectories(directory);
         try (Stream<Path> files = Files.list(directory)) {
-            if (files.findAny().isPresent())
+            if (files.findAny().isPresent()) {
                 throw new CommandFailure(Exit.USAGE, wanted + " is not empty");
+            }
         }
     }
 
@@ -67,8 +69,9 @@ record PartitionsBackup(BackupCommand command, Path directory) {
                         marks.path("group").asText(),
                         saved.stream().map(each -> each.chunks().digest()).toList());
         Optional<String> conflicts = set.conflicts();
-        if (conflicts.isPresent())
+        if (conflicts.isPresent()) {
             throw new IOException("the snapshots are of different moments: " + conflicts.get());
+        }
         set.writeManifest();
         long bytes = saved.stream().mapToLong(each -> each.chunks().bytes()).sum();
         JsonNode json =
@@ -110,8 +113,9 @@ record PartitionsBackup(BackupCommand command, Path directory) {
     /** Any replica has the snapshot. */
     private BackupHeader fetch(JsonNode mark) throws IOException, InterruptedException {
         String name = mark.path("name").asText();
-        if (!name.matches("[A-Za-z0-9_-]+"))
+        if (!name.matches("[A-Za-z0-9_-]+")) {
             throw new IOException("the node has named an invalid partition");
+        }
         IOException failure =
                 new IOException(
                         "no node with a replica of " + name + " has a server for operators");

@@ -65,18 +65,20 @@ public record BackupSet(Path directory, String group, List<String> digests) {
     public static BackupSet read(Path directory, IntFunction<Console.Progress> progress)
             throws IOException {
         Path manifest = directory.resolve(MANIFEST);
-        if (!Files.exists(manifest))
+        if (!Files.exists(manifest)) {
             throw new IOException(
                     directory
                             + " has no "
                             + MANIFEST
                             + ", so it is not a complete backup of partitions");
+        }
         JsonNode json = Json.problem(Files.readAllBytes(manifest));
         List<String> digests = new ArrayList<>();
         json.path("sha256").forEach(each -> digests.add(each.asText()));
         String group = json.path("group").asText();
-        if (digests.isEmpty() || !group.matches("[A-Za-z0-9_-]+"))
+        if (digests.isEmpty() || !group.matches("[A-Za-z0-9_-]+")) {
             throw new IOException(manifest + " is damaged");
+        }
         BackupSet set = new BackupSet(directory, group, digests);
         set.verify(progress.apply(digests.size()));
         return set;
@@ -85,8 +87,9 @@ public record BackupSet(Path directory, String group, List<String> digests) {
     private void verify(Console.Progress progress) throws IOException {
         List<String> foreign = new ArrayList<>();
         for (int p = 0; p < digests.size(); p++) {
-            if (!verifiedDigest(p).equals(digests.get(p)))
+            if (!verifiedDigest(p).equals(digests.get(p))) {
                 foreign.add(file(p).getFileName().toString());
+            }
             progress.at(p + 1L);
         }
         Optional<String> conflicts = conflicts();
@@ -103,12 +106,14 @@ public record BackupSet(Path directory, String group, List<String> digests) {
     private String verifiedDigest(int partition) throws IOException {
         try (DataInputStream in = open(partition)) {
             BackupHeader header = BackupHeader.read(in);
-            if (!header.group().equals(Partition.name(group, partition)))
+            if (!header.group().equals(Partition.name(group, partition))) {
                 throw new IOException(file(partition) + " is a backup of " + header.group());
+            }
             MessageDigest digest = sha256();
             in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-            if (HexFormat.of().formatHex(digest.digest()).equals(header.chunks().digest()))
+            if (HexFormat.of().formatHex(digest.digest()).equals(header.chunks().digest())) {
                 return header.chunks().digest();
+            }
             throw new IOException(file(partition) + " is damaged: its checksum differs");
         } catch (StartupException e) {
             throw new IOException(file(partition) + ": " + e.getMessage(), e);

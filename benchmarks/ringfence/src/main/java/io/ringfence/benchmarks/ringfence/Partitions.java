@@ -84,8 +84,9 @@ public final class Partitions {
                     "as fast as they can",
                     "load k " + TURN_SECONDS + " " + OUTSTANDING);
             System.out.println("writes that each send a message, the first time to warm up:");
-            for (int turn = 0; turn < 2; turn++)
+            for (int turn = 0; turn < 2; turn++) {
                 busiestMicros(six, "load m " + 2 * TURN_SECONDS + " " + OUTSTANDING);
+            }
         }
     }
 

@@ -91,8 +91,9 @@ final class PartitionsCluster implements AutoCloseable {
     void awaitEven() throws IOException, InterruptedException {
         long endNanos = System.nanoTime() + FORMING.toNanos();
         while (!isEven()) {
-            if (System.nanoTime() - endNanos > 0)
+            if (System.nanoTime() - endNanos > 0) {
                 throw new IOException(this + " are not ready after " + FORMING);
+            }
             TimeUnit.MILLISECONDS.sleep(500);
         }
     }
@@ -127,8 +128,9 @@ final class PartitionsCluster implements AutoCloseable {
     private List<String> result(Process process, String name) throws IOException {
         BufferedReader output = process.inputReader();
         for (String line = output.readLine(); line != null; line = output.readLine()) {
-            if (line.startsWith(PartitionsHost.RESULT))
+            if (line.startsWith(PartitionsHost.RESULT)) {
                 return List.of(line.substring(PartitionsHost.RESULT.length()).split(" ", -1));
+            }
         }
         throw new IOException(
                 name + " has exited:\n" + Files.readString(directory.resolve(name + ".log")));
