@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ringfence.api.NotDone;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
-import io.ringfence.api.Rejection;
+import io.ringfence.protocol.Rejection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

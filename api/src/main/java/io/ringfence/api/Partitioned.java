@@ -11,7 +11,8 @@ package io.ringfence.api;
  *     if (command instanceof Transfer t && book.covers(t)) {
  *         return send(new Credit(t.to(), t.cents())).persist(new Debited(t), OK);
  *     }
- *     ...
+ *     return Decision.reply(REFUSED);
+ * }
  * }</pre>
  *
  * @param <S> the state of one partition

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The routes, the commands and the metrics of a group with two partitions on one node. */
+@Tag("ci")
 class PartitionsHttpTest {
     private static final PrometheusMeterRegistry METERS =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -48,9 +50,11 @@ class PartitionsHttpTest {
         Path tokens =
                 Files.writeString(
                         root.resolve("tokens"),
-                        "root name=root all\n"
-                                + "admin name=admin operate@ledger inspect@ledger status@ledger\n"
-                                + "viewer name=viewer status\n");
+                        """
+                        root name=root all
+                        admin name=admin operate@ledger inspect@ledger status@ledger
+                        viewer name=viewer status
+                        """);
         Files.writeString(root.resolve("token"), "admin\n");
         http =
                 OperatorHttp.start(

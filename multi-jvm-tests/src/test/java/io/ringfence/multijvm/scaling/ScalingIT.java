@@ -52,16 +52,16 @@ class ScalingIT {
     void threeNodesGrowToSixAndShrinkToFour() {
         ledger = new LedgerCluster("scaling", 12, "r1", "r2", "r3");
         ledger.startAll();
-        ledger.first().process().ask("fill", 24);
+        ledger.first().process().ask("fill", 48);
         ledger.first().process().ask("transfer");
         long before = ledger.liveMebibytes("r1");
 
         List.of("r4", "r5", "r6").forEach(ledger::add);
         disturbUntil(() -> ledger.isEven(6), 5);
         ledger.cluster.nodes().forEach(node -> ledger.awaitRowsFreed(node.replica()));
-        awaitHeapBelow("r1", before - 24 / 3);
+        awaitHeapBelow("r1", before - 48 / 3);
 
-        drainAndRemove("r2", 12, 3);
+        drainAndRemove("r2", 24, 3);
         ledger.cluster.kill("r3");
         assertThat(ledger.run("drain", "r3")).singleElement().asString().startsWith("r3 is empty");
         ledger.remove("r3");

@@ -3,6 +3,7 @@ package io.ringfence.protocol.partition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -99,7 +100,7 @@ public record Planner(
     }
 
     /** A node that is not below the average waits while an emptier node is being filled. */
-    private Stream<Option> forBalance(List<Option> options, SortedMap<String, Integer> counts) {
+    private Stream<Option> forBalance(List<Option> options, Map<String, Integer> counts) {
         List<String> targets = table.nodes().keySet().stream().filter(this::isTarget).toList();
         int replicas = targets.stream().mapToInt(counts::get).sum();
         int filling =

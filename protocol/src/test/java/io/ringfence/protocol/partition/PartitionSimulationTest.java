@@ -13,11 +13,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs {@link PartitionSimulation}: one seed for each 25 of {@code -Dseeds}, or {@code -Dseed=7}.
+ * Runs {@link PartitionSimulation}: one seed for each 100 of {@code -Dseeds}, or {@code -Dseed=7}.
  */
+@Tag("ci")
 class PartitionSimulationTest {
     private static final long ONLY = Long.getLong("seed", 0);
-    private static final long SEEDS = Math.max(1, Long.getLong("seeds", 25) / 25);
+    private static final long SEEDS = Math.max(1, Long.getLong("seeds", 0) / 100);
 
     /** A mutant is normally found by the first seed. */
     private static final int SEEDS_FOR_A_MUTANT = 10;
@@ -31,13 +32,11 @@ class PartitionSimulationTest {
     }
 
     @Test
-    @Tag("seeded")
     void partitionsMoveAndSendMessagesUnderAllFaults() {
         Map<String, Long> all = new TreeMap<>();
         for (long seed = Math.max(1, ONLY); seed <= (ONLY > 0 ? ONLY : SEEDS); seed++) {
             run(seed, Rules.REAL).forEach((event, count) -> all.merge(event, count, Long::sum));
         }
-        System.out.println(all);
         assertThat(all)
                 .containsKeys(
                         "messages", "StartMove", "replicas deleted", "leaders moved", "crashes");
@@ -52,13 +51,11 @@ class PartitionSimulationTest {
     }
 
     @Test
-    @Tag("ci")
     void itFindsAResponseBeforeTheCommit() {
         assertFound(new Rules(HostingRules.ALL, true), SimBook.ONCE);
     }
 
     @Test
-    @Tag("ci")
     void itFindsADeletionOnTheWordOfTheTableAlone() {
         HostingRules early =
                 new HostingRules() {
@@ -71,7 +68,6 @@ class PartitionSimulationTest {
     }
 
     @Test
-    @Tag("ci")
     void itFindsABootstrapByAStaleTable() {
         HostingRules stale =
                 new HostingRules() {

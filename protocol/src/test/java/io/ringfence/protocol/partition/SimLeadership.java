@@ -33,6 +33,7 @@ import io.ringfence.protocol.replica.ReplicaState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -84,7 +85,7 @@ final class SimLeadership {
 
     /** As {@code GroupNodes} finds them: the reachable members, and the nodes of the row. */
     private SortedSet<ReplicaId> peers() {
-        SortedSet<ReplicaId> peers = new TreeSet<>();
+        NavigableSet<ReplicaId> peers = new TreeSet<>();
         if (replica.disk.state.founding().isPresent()) peers.addAll(replica.latestMembers().all());
         for (Row row : replica.host.row(replica.partition).stream().toList()) {
             Stream.concat(row.nodes().stream(), row.planned().stream())

@@ -64,6 +64,6 @@ final class SimTable {
 
     private long delay() {
         boolean late = world.lossPercent > 0 && world.chance.nextInt(10) == 0;
-        return 5 + world.chance.nextInt(late ? 4_000 : 20);
+        return 5L + world.chance.nextInt(late ? 4_000 : 20);
     }
 }

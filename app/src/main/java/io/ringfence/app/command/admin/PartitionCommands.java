@@ -223,7 +223,7 @@ public final class PartitionCommands {
                             .flatMap(row -> items(row.path("nodes")))
                             .anyMatch(each -> each.asText().equals(node));
             return placed
-                    ? "waiting for a node with free heap, and for a majority of each partition"
+                    ? "no move yet: one needs a node with free heap, and its partition's majority"
                     : "deleting";
         }
     }
