@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application with three nodes and many groups, each with a replica on every node. */
+@Tag("release")
 class ManyGroupsIT {
     private static final Duration EVEN_TARGET = Duration.ofSeconds(10);
 
@@ -178,7 +179,6 @@ class ManyGroupsIT {
     }
 
     @Test
-    @Tag("release")
     @DisplayName("G7 50 groups with default settings serve, with 8 connections a node")
     void fiftyGroupsServe() {
         long begun = System.nanoTime();

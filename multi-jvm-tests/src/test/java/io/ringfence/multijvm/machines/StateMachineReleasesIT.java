@@ -11,9 +11,11 @@ import io.ringfence.multijvm.machines.ShopLoad.PlacedOrder;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades of a shop whose log contains commands. At first only r1 runs the earlier release. */
+@Tag("release")
 class StateMachineReleasesIT {
     @Test
     @DisplayName(

@@ -165,22 +165,23 @@ public final class Partitions {
     /** Kills the leader of that partition, and returns the longest wait at any that it led. */
     private static double failoverMillis(PartitionsCluster cluster, int partition)
             throws IOException, InterruptedException {
-        cluster.askAll("load k " + TURN_SECONDS + " 8");
+        cluster.askAll("load k 4 8");
         List<String> leaders = cluster.ask(0, "leaders");
         int victim = Integer.parseInt(leaders.get(partition).substring(1));
         int witness = (victim + 1) % cluster.size();
         cluster.ask(witness, "probe");
         TimeUnit.SECONDS.sleep(2);
         cluster.kill(victim);
-        TimeUnit.SECONDS.sleep(4);
-        List<Long> figures = cluster.ask(witness, "delays").stream().map(Long::valueOf).toList();
+        List<String> delays = cluster.ask(witness, "delays");
+        TimeUnit.SECONDS.sleep(2);
+        List<String> failures = cluster.ask(witness, "failures");
         // The partitions that it led come first, and then the others.
         long[] longest = new long[2];
         long[] failed = new long[2];
         for (int p = 0; p < leaders.size(); p++) {
             int side = leaders.get(p).equals(leaders.get(partition)) ? 0 : 1;
-            longest[side] = Math.max(longest[side], figures.get(2 * p));
-            failed[side] += figures.get(2 * p + 1);
+            longest[side] = Math.max(longest[side], Long.parseLong(delays.get(p)));
+            failed[side] += Long.parseLong(failures.get(p));
         }
         System.out.printf(
                 Locale.ROOT,

@@ -83,8 +83,9 @@ final class PartitionsCluster implements AutoCloseable {
         return result(service, "service");
     }
 
+    /** Does not wait for the exit, which is part of a failover. */
     void kill(int node) {
-        hosts[node].destroyForcibly().onExit().join();
+        hosts[node].destroyForcibly();
     }
 
     /** Waits until all nodes are ready, and lead equally many partitions. */

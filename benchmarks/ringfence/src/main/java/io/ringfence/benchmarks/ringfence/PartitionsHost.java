@@ -45,7 +45,7 @@ public final class PartitionsHost {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(5);
     private static final Executor AFTER_A_PAUSE =
-            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
     /** {@link EventMap} with keys. A key that starts with "m" is also sent on as a message. */
     public static final class KeyedMap implements Partitioned<State, Command, Written, Reply> {
@@ -78,7 +78,6 @@ public final class PartitionsHost {
 
     private final Group<?, Command, Reply> group;
     private final ReplicaHost<Command, Reply> host;
-    private final AtomicLongArray longestMillis = new AtomicLongArray(PARTITIONS);
     private final AtomicLongArray failed = new AtomicLongArray(PARTITIONS);
     private final Semaphore stopped = new Semaphore(0);
     private volatile boolean probing;
@@ -118,7 +117,8 @@ public final class PartitionsHost {
             case "fill" -> fill();
             case "load" -> load(host::submit, words);
             case "probe" -> startProbes();
-            case "delays" -> stopProbes();
+            case "delays" -> delays();
+            case "failures" -> stopProbes();
             default -> throw new IllegalArgumentException(words[0]);
         };
     }
@@ -194,51 +194,66 @@ public final class PartitionsHost {
         return new Put(prefix + ThreadLocalRandom.current().nextInt(10_000), "v");
     }
 
-    /** Writes to each partition ten times a second. */
+    private static String keyIn(int partition) {
+        return IntStream.iterate(0, n -> n + 1)
+                .mapToObj(n -> "k" + n)
+                .filter(key -> Partition.of(key, PARTITIONS) == partition)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Writes to each partition once a second. More would take the CPU time of a small machine. */
     private int startProbes() {
         probing = true;
         for (int p = 0; p < PARTITIONS; p++) {
             int own = p;
-            longestMillis.set(p, 0);
             failed.set(p, 0);
-            probe(
-                    p,
-                    IntStream.iterate(0, n -> n + 1)
-                            .mapToObj(n -> "k" + n)
-                            .filter(key -> Partition.of(key, PARTITIONS) == own)
-                            .findFirst()
-                            .orElseThrow(),
-                    System.nanoTime());
+            CompletableFuture.delayedExecutor(1_000L * p / PARTITIONS, TimeUnit.MILLISECONDS)
+                    .execute(() -> probe(own));
         }
         return PARTITIONS;
     }
 
-    private void probe(int partition, String key, long sinceNanos) {
-        host.submit(new Put(key, "v"), FAILOVER_TIMEOUT)
-                .thenAccept(
+    private void probe(int partition) {
+        if (probing) write(partition).thenRunAsync(() -> probe(partition), AFTER_A_PAUSE);
+        else stopped.release();
+    }
+
+    /** Completes once a write is done, and counts those that fail. */
+    private CompletionStage<?> write(int partition) {
+        return host.submit(new Put(keyIn(partition), "v"), FAILOVER_TIMEOUT)
+                .thenCompose(
                         outcome -> {
-                            longestMillis.accumulateAndGet(
-                                    partition,
-                                    (System.nanoTime() - sinceNanos) / 1_000_000,
-                                    Math::max);
-                            if (!(outcome instanceof Outcome.Done)) {
-                                failed.incrementAndGet(partition);
-                                AFTER_A_PAUSE.execute(() -> probe(partition, key, sinceNanos));
-                            } else if (probing) {
-                                AFTER_A_PAUSE.execute(
-                                        () -> probe(partition, key, System.nanoTime()));
-                            } else {
-                                stopped.release();
-                            }
+                            if (outcome instanceof Outcome.Done)
+                                return CompletableFuture.completedFuture(null);
+                            failed.incrementAndGet(partition);
+                            return write(partition).thenRun(() -> {});
                         });
     }
 
-    /** For each partition, the longest wait for a write in milliseconds, and the failed writes. */
+    /** For each partition, the milliseconds from now until a write is done. */
+    private String delays() {
+        long startNanos = System.nanoTime();
+        var writes =
+                IntStream.range(0, PARTITIONS)
+                        .mapToObj(
+                                p ->
+                                        write(p).thenApply(
+                                                        done ->
+                                                                (System.nanoTime() - startNanos)
+                                                                        / 1_000_000))
+                        .toList();
+        return writes.stream()
+                .map(each -> each.toCompletableFuture().join().toString())
+                .collect(Collectors.joining(" "));
+    }
+
+    /** For each partition, the writes that have failed. */
     private String stopProbes() throws InterruptedException {
         probing = false;
         stopped.acquire(PARTITIONS);
         return IntStream.range(0, PARTITIONS)
-                .mapToObj(p -> longestMillis.get(p) + " " + failed.get(p))
+                .mapToObj(p -> Long.toString(failed.get(p)))
                 .collect(Collectors.joining(" "));
     }
 }
