@@ -224,8 +224,9 @@ public final class PartitionsHost {
         return host.submit(new Put(keyIn(partition), "v"), FAILOVER_TIMEOUT)
                 .thenCompose(
                         outcome -> {
-                            if (outcome instanceof Outcome.Done)
+                            if (outcome instanceof Outcome.Done) {
                                 return CompletableFuture.completedFuture(null);
+                            }
                             failed.incrementAndGet(partition);
                             return write(partition).thenRun(() -> {});
                         });
