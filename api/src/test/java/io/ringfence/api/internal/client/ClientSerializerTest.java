@@ -77,6 +77,7 @@ class ClientSerializerTest {
         samples.add(new ClientWire.SessionRequest(2, session, payload, 9, service.getRef()));
         samples.add(new ClientWire.OpenSessionRequest(3, 9, service.getRef()));
         samples.add(new ClientWire.WatchRequest(4, payload, 9, service.getRef()));
+        samples.add(new ClientWire.PartitionRequest(6, true, 9, service.getRef()));
         samples.add(
                 new ClientWire.Batch(
                         List.of(
