@@ -65,7 +65,7 @@ public final class EffectsCodec {
                 Proto.Sent.newBuilder()
                         .setOutbox(sent.outbox())
                         .setCommand(UnsafeByteOperations.unsafeWrap(sent.command().buffer()));
-        sent.failure().ifPresent(cause -> record.setFailure(record(cause)));
+        sent.failure().ifPresent(cause -> record.setError(cause.error()));
         return record.build();
     }
 
@@ -74,7 +74,7 @@ public final class EffectsCodec {
         return new Sent(
                 p.getOutbox(),
                 Payload.wrap(p.getCommand().toByteArray()),
-                p.hasFailure() ? Optional.of(cause(p.getFailure())) : Optional.empty());
+                p.hasError() ? Optional.of(Sent.cause(p.getError())) : Optional.empty());
     }
 
     private static Proto.ScheduledTimer record(ScheduledTimer timer) {
