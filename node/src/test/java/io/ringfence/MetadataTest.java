@@ -92,7 +92,8 @@ class MetadataTest {
     }
 
     /** Traces the commands of a thread that has a trace id. */
-    record Tracer(String node) implements ObservationHandler<Observation.Context> {
+    record Tracer(String node, List<String> spans)
+            implements ObservationHandler<Observation.Context> {
         static final ThreadLocal<String> TRACE = new ThreadLocal<>();
 
         @Override
@@ -124,7 +125,7 @@ class MetadataTest {
         @Override
         public void onStop(Observation.Context context) {
             if (context.containsKey("trace")) {
-                SPANS.add(context.get("trace") + " " + context.getContextualName() + " on " + node);
+                spans.add(context.get("trace") + " " + context.getContextualName() + " on " + node);
             }
         }
     }
@@ -135,7 +136,7 @@ class MetadataTest {
         Node(String replica) {
             super(config("echo", replica, Disk.empty(), ConfigFactory.empty()));
             ObservationRegistry registry = ObservationRegistry.create();
-            registry.observationConfig().observationHandler(new Tracer(replica));
+            registry.observationConfig().observationHandler(new Tracer(replica, SPANS));
             echo =
                     Ringfence.get(system())
                             .observations(registry)

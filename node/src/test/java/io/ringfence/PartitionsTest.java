@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three partitions on one node. */
 class PartitionsTest {
+    private static final List<String> SPANS = new CopyOnWriteArrayList<>();
     private static final Queue<Map<String, String>> CREDITED = new ConcurrentLinkedQueue<>();
 
     @TempDir static Path root;
@@ -48,7 +50,7 @@ class PartitionsTest {
         hosts = new LedgerHosts(root, 3, "r1");
         hosts.machine.publishes = true;
         ObservationRegistry traces = ObservationRegistry.create();
-        traces.observationConfig().observationHandler(new Tracer("r1"));
+        traces.observationConfig().observationHandler(new Tracer("r1", SPANS));
         Outbox<Ledger.Event, Command> credits =
                 Outbox.each(
                         Ledger.CREDITS,
@@ -157,6 +159,7 @@ class PartitionsTest {
                 });
 
         hosts.await(() -> assertThat(CREDITED).contains(Map.of("user", "ann", "trace", "t-17")));
+        assertThat(SPANS).contains("t-17 decide Transfer on r1", "t-17 decide Credit on r1");
     }
 
     @Test
