@@ -4,6 +4,7 @@ import akka.actor.AbstractActorWithTimers;
 import akka.actor.ActorRef;
 import akka.actor.Address;
 import akka.actor.Props;
+import akka.actor.Terminated;
 import akka.event.Logging;
 import akka.event.LoggingAdapter;
 import akka.io.Tcp;
@@ -72,6 +73,7 @@ final class ProcessProbe extends AbstractActorWithTimers {
         return receiveBuilder()
                 .match(Tcp.Connected.class, this::onConnected)
                 .match(Tcp.ConnectionClosed.class, this::onClosed)
+                .match(Terminated.class, m -> reconnect())
                 .match(Tcp.CommandFailed.class, this::onFailed)
                 // No data is ever sent.
                 .match(Tcp.Received.class, m -> {})
@@ -89,7 +91,9 @@ final class ProcessProbe extends AbstractActorWithTimers {
                         getSelf());
     }
 
+    /** Akka does not report every end of a connection, such as after a late registration. */
     private void onConnected(Tcp.Connected m) {
+        getContext().watch(getSender());
         getSender().tell(TcpMessage.register(getSelf()), getSelf());
         to = m.remoteAddress();
         everConnected = true;
@@ -101,7 +105,6 @@ final class ProcessProbe extends AbstractActorWithTimers {
 
     private void onClosed(Tcp.ConnectionClosed m) {
         log.debug("the connection to {} closed: {}", address, m);
-        reconnect();
     }
 
     private void onFailed(Tcp.CommandFailed m) {

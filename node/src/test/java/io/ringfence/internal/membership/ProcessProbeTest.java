@@ -1,7 +1,11 @@
 package io.ringfence.internal.membership;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorRef;
 import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
+import akka.actor.PoisonPill;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Adapter;
@@ -80,6 +84,29 @@ class ProcessProbeTest {
             told.expectMessage(new ProcessProbe.Back(address));
             line.setSoTimeout(1);
         }
+    }
+
+    /** Akka stops a connection without a message if a busy node registers it too late. */
+    @Test
+    void aConnectionThatStopsSilentlyIsReplaced() throws IOException {
+        ServerSocket first = listen(0);
+        Address address = lineTo(first.getLocalPort());
+        Socket accepted = first.accept();
+        first.close();
+        accepted.close();
+        told.expectMessage(new ProcessProbe.Gone(address));
+        try (ServerSocket second = listen(first.getLocalPort());
+                Socket stopped = second.accept()) {
+            told.expectMessage(new ProcessProbe.Back(address));
+            Adapter.toClassic(KIT.system())
+                    .actorSelection("/system/IO-TCP/selectors/*/*")
+                    .tell(PoisonPill.getInstance(), ActorRef.noSender());
+            second.setSoTimeout(20_000);
+            try (Socket next = second.accept()) {
+                assertThat(next.getPort()).isNotEqualTo(stopped.getPort());
+            }
+        }
+        told.expectMessage(new ProcessProbe.Gone(address));
     }
 
     /** The node may use another transport or host, so a refusal alone proves nothing. */
