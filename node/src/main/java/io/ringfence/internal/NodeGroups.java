@@ -87,6 +87,9 @@ public final class NodeGroups {
     /** Nothing else may be done with a replica until its actors have stopped. */
     private static final Duration STOP_TIMEOUT = Duration.ofDays(1);
 
+    /** The gossip about an exited node takes more CPU time than the elections of its partitions. */
+    private static final Duration ELECTIONS = Duration.ofSeconds(2);
+
     /** The dispatcher of all actors on the write path. */
     private static final Props DISPATCHER = DispatcherSelector.fromConfig("ringfence.dispatcher");
 
@@ -202,6 +205,7 @@ public final class NodeGroups {
                                 directory,
                                 url));
         table.guardMembers(partitions::whyNot);
+        reachability.delayDowning(ELECTIONS);
         return partitions;
     }
 

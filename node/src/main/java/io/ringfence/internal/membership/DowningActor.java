@@ -201,7 +201,7 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     private boolean isUnreached(Member member) {
         if (isSelf(member) || !WATCHED.contains(member.status())) return false;
-        return reachability.isGone(member.address().toString()) || !hasHeartbeats(member);
+        return reachability.isGoneForDowning(member.address().toString()) || !hasHeartbeats(member);
     }
 
     /** Judges by heartbeats alone, so that other nodes' reports are not echoed as this node's. */
@@ -259,7 +259,7 @@ public final class DowningActor extends AbstractActorWithTimers {
 
     /** No process probe watches a member without a replica, so its margin is short. */
     private boolean isDue(UniqueAddress condemned) {
-        if (reachability.isGone(condemned.address().toString())) return true;
+        if (reachability.isGoneForDowning(condemned.address().toString())) return true;
         Member member = members.get(condemned);
         if (member == null) return false;
         if (isReplaced(member)) return true;
@@ -282,7 +282,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         Set<ReplicaId> reached = votersAmong(member -> !unreached.contains(member));
         if (!reachabilityQuorum.isQuorumLost(reachability.voters(), reached, missed)) return;
         unreached.stream()
-                .filter(member -> reachability.isGone(member.address().toString()))
+                .filter(member -> reachability.isGoneForDowning(member.address().toString()))
                 .forEach(member -> down(member, "it is gone, and no quorum is left"));
     }
 

@@ -28,7 +28,7 @@ public final class ProbeFailureDetector extends PhiAccrualFailureDetector {
         boolean heard = super.isAvailable();
         reachability.silent(address(), !heard);
         reachability.suspected(address(), phi() > SUSPICION_PHI);
-        if (reachability.isGone(address())) return false;
+        if (reachability.isGoneForDowning(address())) return false;
         if (heard) reachability.heard(address());
         return heard || reachability.isVouchedFor(address());
     }

@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.event.EventStream;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.protocol.ReplicaId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +31,7 @@ public final class ReachabilityState {
     private final List<Supplier<SortedSet<ReplicaId>>> groups = new CopyOnWriteArrayList<>();
     private final Map<String, BooleanSupplier> foundings = new ConcurrentHashMap<>();
     private final List<BooleanSupplier> servings = new CopyOnWriteArrayList<>();
-    private final Set<String> gone = ConcurrentHashMap.newKeySet();
+    private final Map<String, Long> goneAtMillis = new ConcurrentHashMap<>();
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
     private final Set<String> suspected = ConcurrentHashMap.newKeySet();
     private final Set<String> heard = ConcurrentHashMap.newKeySet();
@@ -38,6 +39,7 @@ public final class ReachabilityState {
 
     private volatile Set<String> vouchedFor = Set.of();
     private volatile boolean foundingHeld;
+    private volatile long exitDelayMillis;
 
     private ReachabilityState() {}
 
@@ -105,11 +107,22 @@ public final class ReachabilityState {
 
     /** Whether the process at that address is known to have exited. */
     public boolean isGone(String address) {
-        return gone.contains(address);
+        return goneAtMillis.containsKey(address);
+    }
+
+    /** Like {@link #isGone}, but only after the delay of {@link #delayDowning}. */
+    boolean isGoneForDowning(String address) {
+        Long atMillis = goneAtMillis.get(address);
+        return atMillis != null && timers.nowMillis() - atMillis >= exitDelayMillis;
+    }
+
+    /** Akka's membership learns of each exit that much later than the groups do (ADR 0070). */
+    public void delayDowning(Duration delay) {
+        exitDelayMillis = delay.toMillis();
     }
 
     void gone(String address) {
-        gone.add(address);
+        goneAtMillis.putIfAbsent(address, timers.nowMillis());
     }
 
     /** Whether heartbeats from that address are overdue, regardless of other nodes' reports. */
@@ -168,6 +181,6 @@ public final class ReachabilityState {
     }
 
     void clearGone(String address) {
-        gone.remove(address);
+        goneAtMillis.remove(address);
     }
 }

@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.net.SocketException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +106,18 @@ class ProcessProbesTest {
             assertThat(isGone(member)).isFalse();
             assertThat(line.isConnected()).isTrue();
         }
+    }
+
+    @Test
+    void groupsLearnOfAnExitAtOnceWhenDowningIsDelayed() throws IOException {
+        ReachabilityState reachability = ReachabilityState.of(kit.system());
+        reachability.delayDowning(Duration.ofHours(1));
+
+        String address = ended(listen(0), 1).address().toString();
+
+        assertThat(reachability.isGoneForDowning(address)).isFalse();
+        reachability.delayDowning(Duration.ZERO);
+        assertThat(reachability.isGoneForDowning(address)).isTrue();
     }
 
     @Test
