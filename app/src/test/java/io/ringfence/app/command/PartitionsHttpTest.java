@@ -1,11 +1,13 @@
 package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.LedgerHosts;
 import io.ringfence.app.command.support.Exit;
+import io.ringfence.http.Chromium;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.PromQuery;
@@ -109,6 +111,31 @@ class PartitionsHttpTest {
 
         assertThat(run("", "partitions", "--key", hosts.account("a &=+/", 1))).isZero();
         assertThat(terminal.out()).contains("ledger-1").doesNotContain("ledger-0");
+    }
+
+    @Test
+    void thePageShowsTheGridAndFindsThePartitionOfAKey() throws Exception {
+        Optional<Path> program = Chromium.executable();
+        assumeThat(program).as("this test needs Chromium").isPresent();
+        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+            browser.open(http.urlAt("127.0.0.1") + "/");
+            browser.await("document.querySelector('#token:not([hidden])')");
+            enter(browser, "#token", "viewer");
+            browser.await("document.querySelectorAll('#grid .leading').length == 2");
+
+            enter(browser, "#find-key", hosts.account("<a &=+/", 1));
+            browser.await("document.querySelector('#grid [aria-current]')");
+
+            assertThat(browser.eval("document.querySelector('#grid [aria-current]').innerText"))
+                    .contains("ledger-1", "leader");
+            assertThat(browser.eval("document.querySelector('#key-found a').href"))
+                    .endsWith("/groups/ledger-1/");
+        }
+    }
+
+    private static void enter(Chromium browser, String form, String text) {
+        browser.eval("document.querySelector('%s input').value = '%s'".formatted(form, text));
+        browser.eval("document.querySelector('%s').requestSubmit()".formatted(form));
     }
 
     @Test

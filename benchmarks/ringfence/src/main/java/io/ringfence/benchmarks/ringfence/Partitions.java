@@ -145,8 +145,10 @@ public final class Partitions {
     private static void compareFailovers() throws IOException, InterruptedException {
         try (PartitionsCluster single = new PartitionsCluster(3, false, HEAP_MEBIBYTES);
                 PartitionsCluster six = new PartitionsCluster(6, true, HEAP_MEBIBYTES)) {
-            single.startAll();
-            six.startAll();
+            for (PartitionsCluster each : List.of(single, six)) {
+                each.startAll();
+                each.askAll("load k " + WARM_UP_SECONDS_PER_NODE * each.size() + " 64");
+            }
             List<Double> ofSingle = new ArrayList<>();
             List<Double> ofSix = new ArrayList<>();
             for (int turn = 0; turn < TURNS; turn++) {
