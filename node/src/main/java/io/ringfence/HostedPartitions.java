@@ -133,13 +133,10 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
         return router(deadline)
                 .thenCompose(
                         router ->
-                                router.map(ready -> ready.queryAll(query, deadline.left()))
-                                        .orElseGet(
-                                                failed ->
-                                                        CompletableFuture.completedFuture(
-                                                                List.of(
-                                                                        Requester.notDone(
-                                                                                failed)))));
+                                router instanceof Outcome.Done<PartitionRouter<C, R>> ready
+                                        ? ready.result().queryAll(query, deadline.left())
+                                        : CompletableFuture.completedFuture(
+                                                List.of(Requester.notDone(router))));
     }
 
     @Override

@@ -92,29 +92,22 @@ final class LeaderDuties {
                 .thenCompose(
                         members ->
                                 table.read(TableClient.TIMEOUT)
-                                        .thenCompose(
-                                                read -> {
-                                                    if (members
-                                                                    instanceof
-                                                                    Outcome.Done<Members> known
-                                                            && read
-                                                                    instanceof
-                                                                    Outcome.Done<Placement> now) {
-                                                        Optional<MemberChange> change =
-                                                                rule.apply(
-                                                                        now.result(),
-                                                                        known.result());
-                                                        if (change.isPresent()) {
-                                                            return replica.change(
-                                                                    change.get(),
-                                                                    known.at(),
-                                                                    TableClient.TIMEOUT);
-                                                        }
-                                                    }
-                                                    return Requester.rejected(
-                                                            new Rejection.NotServing(
-                                                                    "no change is confirmed"));
-                                                }));
+                                        .thenCompose(read -> change(replica, rule, members, read)));
+    }
+
+    private static CompletionStage<Outcome<Payload>> change(
+            RunningReplica<?, ?> replica,
+            BiFunction<Placement, Members, Optional<MemberChange>> rule,
+            Outcome<Members> members,
+            Outcome<Placement> read) {
+        if (members instanceof Outcome.Done<Members> known
+                && read instanceof Outcome.Done<Placement> now) {
+            Optional<MemberChange> change = rule.apply(now.result(), known.result());
+            if (change.isPresent()) {
+                return replica.change(change.get(), known.at(), TableClient.TIMEOUT);
+            }
+        }
+        return Requester.rejected(new Rejection.NotServing("no change is confirmed"));
     }
 
     /** One transfer in each round, so that only one partition pauses at a time. */

@@ -59,6 +59,8 @@ final class LocalReplicas<C, R> {
 
     private record Subject(int partition) {}
 
+    private record Confirmed(Row row, Evidence evidence) {}
+
     private final PartitionHost<C, R> host;
     private final TableClient table;
     private final PartitionRouter<C, R> router;
@@ -156,30 +158,20 @@ final class LocalReplicas<C, R> {
     }
 
     private void confirm(int p) {
-        CompletionStage<Runnable> next =
-                table.read(TableClient.TIMEOUT)
-                        .thenCompose(
-                                read -> {
-                                    boolean current = read instanceof Outcome.Done<Placement>;
-                                    Row row =
-                                            read.orElseGet(failed -> table.newest()).rows().get(p);
-                                    CompletionStage<Optional<Members>> members =
-                                            current && !row.involves(host.here())
-                                                    ? members(p)
-                                                    : CompletableFuture.completedFuture(
-                                                            Optional.empty());
-                                    return members.thenApply(
-                                            said ->
-                                                    () ->
-                                                            step(
-                                                                    p,
-                                                                    row,
-                                                                    Optional.of(
-                                                                            new Evidence(
-                                                                                    current,
-                                                                                    said))));
-                                });
-        errands.run(new Subject(p), next, Runnable::run);
+        errands.run(
+                new Subject(p),
+                table.read(TableClient.TIMEOUT).thenCompose(read -> confirm(p, read)),
+                confirmed -> step(p, confirmed.row(), Optional.of(confirmed.evidence())));
+    }
+
+    private CompletionStage<Confirmed> confirm(int p, Outcome<Placement> read) {
+        boolean current = read instanceof Outcome.Done<Placement>;
+        Row row = read.orElseGet(failed -> table.newest()).rows().get(p);
+        CompletionStage<Optional<Members>> members =
+                current && !row.involves(host.here())
+                        ? members(p)
+                        : CompletableFuture.completedFuture(Optional.empty());
+        return members.thenApply(said -> new Confirmed(row, new Evidence(current, said)));
     }
 
     private CompletionStage<Optional<Members>> members(int p) {

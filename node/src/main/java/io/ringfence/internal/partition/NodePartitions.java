@@ -229,22 +229,17 @@ public final class NodePartitions<C, R> {
                         ? c.replicas()
                         : change instanceof MemberChange.Replace c ? Set.of(c.voter()) : Set.of();
         if (leaving.isEmpty()) return CompletableFuture.completedFuture(Optional.empty());
-        return table.read(within)
-                .thenApply(
-                        read -> {
-                            if (read instanceof Outcome.Rejected<Placement> rejected) {
-                                return Optional.of(rejected.rejection());
-                            }
-                            return leaving.stream()
-                                    .flatMap(
-                                            node ->
-                                                    read
-                                                            .orElseThrow()
-                                                            .whyNeeded(node.name())
-                                                            .stream())
-                                    .findFirst()
-                                    .<Rejection>map(why -> new Rejection.Failed(why));
-                        });
+        return table.read(within).thenApply(read -> whyNeeded(leaving, read));
+    }
+
+    private static Optional<Rejection> whyNeeded(Set<ReplicaId> nodes, Outcome<Placement> read) {
+        if (read instanceof Outcome.Rejected<Placement> rejected) {
+            return Optional.of(rejected.rejection());
+        }
+        return nodes.stream()
+                .flatMap(node -> read.orElseThrow().whyNeeded(node.name()).stream())
+                .findFirst()
+                .map(Rejection.Failed::new);
     }
 
     /**
@@ -260,20 +255,20 @@ public final class NodePartitions<C, R> {
                                 : MessageGate.PAUSE_MAX);
         return table.submit(new PlacementChange.Pause(), end.left())
                 .thenCompose(
-                        paused -> {
-                            if (!(paused instanceof Outcome.Done<Placement> done)) {
-                                return CompletableFuture.completedFuture(Requester.notDone(paused));
-                            }
-                            long pause = done.result().pause();
-                            return markWhenQuiet(pause, end)
-                                    .thenCompose(
-                                            marked ->
-                                                    table.submit(
-                                                                    new PlacementChange.Resume(
-                                                                            pause),
-                                                                    TableClient.TIMEOUT)
-                                                            .thenApply(resumed -> marked));
-                        });
+                        paused ->
+                                paused instanceof Outcome.Done<Placement> done
+                                        ? markAndResume(done.result().pause(), end)
+                                        : CompletableFuture.completedFuture(
+                                                Requester.notDone(paused)));
+    }
+
+    private CompletionStage<Outcome<List<EntryId>>> markAndResume(long pause, Deadline end) {
+        PlacementChange resume = new PlacementChange.Resume(pause);
+        return markWhenQuiet(pause, end)
+                .thenCompose(
+                        marked ->
+                                table.submit(resume, TableClient.TIMEOUT)
+                                        .thenApply(resumed -> marked));
     }
 
     private CompletionStage<Outcome<List<EntryId>>> markWhenQuiet(long pause, Deadline end) {

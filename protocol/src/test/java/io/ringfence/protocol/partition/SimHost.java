@@ -279,30 +279,22 @@ final class SimHost {
                 Local.Read::new,
                 said ->
                         world.table.submit(
-                                this,
-                                new PlacementChange.Read(),
-                                read -> {
-                                    Optional<MemberChange> change =
-                                            said.flatMap(
-                                                    known ->
-                                                            read.flatMap(
-                                                                    now ->
-                                                                            MoveRules.change(
-                                                                                    now.rows()
-                                                                                            .get(p),
-                                                                                    known.members()
-                                                                                            .members())));
-                                    if (change.isEmpty()) {
-                                        busy.remove("leading " + p);
-                                        return;
-                                    }
-                                    Optional<EntryId> ifAt = Optional.of(said.get().members().at());
-                                    call(
-                                            p,
-                                            request ->
-                                                    new MembershipMessage.ChangeMembers(
-                                                            request, change.get(), ifAt),
-                                            done -> busy.remove("leading " + p));
-                                }));
+                                this, new PlacementChange.Read(), read -> change(p, said, read)));
+    }
+
+    private void change(int p, Optional<Result> said, Optional<Placement> read) {
+        Optional<MemberChange> change =
+                said.isPresent() && read.isPresent()
+                        ? MoveRules.change(read.get().rows().get(p), said.get().members().members())
+                        : Optional.empty();
+        if (change.isEmpty()) {
+            busy.remove("leading " + p);
+            return;
+        }
+        Optional<EntryId> ifAt = Optional.of(said.get().members().at());
+        call(
+                p,
+                request -> new MembershipMessage.ChangeMembers(request, change.get(), ifAt),
+                done -> busy.remove("leading " + p));
     }
 }

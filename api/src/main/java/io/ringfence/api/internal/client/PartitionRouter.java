@@ -170,23 +170,15 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
     @Override
     public CompletionStage<List<Outcome<R>>> queryAll(C query, Duration within) {
         Deadline deadline = Deadline.after(within);
+        IntFunction<CompletionStage<Outcome<R>>> one =
+                n -> unlessStopping(() -> partition(n).query(query, deadline.left()));
         return count.within(deadline)
                 .thenCompose(
-                        known -> {
-                            if (!(known instanceof Outcome.Done<Integer> done)) {
-                                return CompletableFuture.completedFuture(
-                                        List.of(Requester.notDone(known)));
-                            }
-                            return all(
-                                    done.result(),
-                                    n ->
-                                            unlessStopping(
-                                                    () ->
-                                                            partition(n)
-                                                                    .query(
-                                                                            query,
-                                                                            deadline.left())));
-                        });
+                        known ->
+                                known instanceof Outcome.Done<Integer> done
+                                        ? all(done.result(), one)
+                                        : CompletableFuture.completedFuture(
+                                                List.of(Requester.notDone(known))));
     }
 
     /** The results of one request to each of that many partitions, in order. */
