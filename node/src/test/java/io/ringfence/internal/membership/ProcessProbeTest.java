@@ -48,14 +48,20 @@ class ProcessProbeTest {
         return listener;
     }
 
-    @Test
-    void aClosedAndThenRefusedConnectionReportsAnExit() throws IOException {
+    /** The address of a process whose exit a probe has reported. */
+    private Address exited() throws IOException {
         ServerSocket listener = listen(0);
         Address address = lineTo(listener.getLocalPort());
         Socket accepted = listener.accept();
         listener.close();
         accepted.close();
         told.expectMessage(new ProcessProbe.Gone(address));
+        return address;
+    }
+
+    @Test
+    void aClosedAndThenRefusedConnectionReportsAnExit() throws IOException {
+        exited();
         told.expectNoMessage(SILENCE);
     }
 
@@ -73,13 +79,8 @@ class ProcessProbeTest {
 
     @Test
     void aProcessThatListensAgainIsReported() throws IOException {
-        ServerSocket listener = listen(0);
-        Address address = lineTo(listener.getLocalPort());
-        Socket accepted = listener.accept();
-        listener.close();
-        accepted.close();
-        told.expectMessage(new ProcessProbe.Gone(address));
-        try (ServerSocket again = listen(listener.getLocalPort());
+        Address address = exited();
+        try (ServerSocket again = listen(address.getPort().orElseThrow());
                 Socket line = again.accept()) {
             told.expectMessage(new ProcessProbe.Back(address));
             line.setSoTimeout(1);
@@ -89,13 +90,8 @@ class ProcessProbeTest {
     /** Akka stops a connection without a message if a busy node registers it too late. */
     @Test
     void aConnectionThatStopsSilentlyIsReplaced() throws IOException {
-        ServerSocket first = listen(0);
-        Address address = lineTo(first.getLocalPort());
-        Socket accepted = first.accept();
-        first.close();
-        accepted.close();
-        told.expectMessage(new ProcessProbe.Gone(address));
-        try (ServerSocket second = listen(first.getLocalPort());
+        Address address = exited();
+        try (ServerSocket second = listen(address.getPort().orElseThrow());
                 Socket stopped = second.accept()) {
             told.expectMessage(new ProcessProbe.Back(address));
             Adapter.toClassic(KIT.system())
