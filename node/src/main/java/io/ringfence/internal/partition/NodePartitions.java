@@ -59,6 +59,7 @@ public final class NodePartitions<C, R> {
     private final Admission admission;
     private final LocalReplicas<C, R> replicas;
     private final LeaderDuties duties;
+    private final PartitionCalls calls;
     private Deadline reportAt = Deadline.after(Duration.ZERO);
     private List<Object> reported = List.of();
     private String lastFailure = "";
@@ -85,6 +86,7 @@ public final class NodePartitions<C, R> {
         this.admission = new Admission(host, table, errands);
         this.replicas = new LocalReplicas<>(host, table, router, gate, errands);
         this.duties = new LeaderDuties(host, table, presence, errands);
+        this.calls = new PartitionCalls(host, this::view, this::replica);
         PlannerActor.start(host.system(), host.group(), table, presence, this::view);
         registerGauges(host.meters());
         var unused =
@@ -174,6 +176,10 @@ public final class NodePartitions<C, R> {
 
     public PartitionRouter<C, R> router() {
         return router;
+    }
+
+    public PartitionCalls calls() {
+        return calls;
     }
 
     public PartitionsView view() {
