@@ -67,7 +67,7 @@ public final class GroupRecovery {
      * ids that clients hold are lower: those of the old group, and those of any group that was
      * started earlier from the same state.
      */
-    static EntryId firstEntryId(Term term, EntryId last, long wallMillis) {
+    public static EntryId firstEntryId(Term term, EntryId last, long wallMillis) {
         long known = Math.max(term.value(), Math.max(last.epoch().value(), last.index().value()));
         long value = Math.max(known + SKIPPED, wallMillis * MICROS_PER_MILLI);
         return EntryId.of(value, value);

@@ -1,0 +1,137 @@
+package io.ringfence.protocol.partition;
+
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.GroupId;
+import io.ringfence.protocol.Incarnation;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.GroupRecovery;
+import io.ringfence.protocol.replica.ReplicaState;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** How the table and the partitions continue from what {@link RecoveryChoice} chose (ADR 0071). */
+public final class RecoveryRules {
+    private static final String RECOVERED = "+";
+
+    private RecoveryRules() {}
+
+    /** The part of a table's nonce that recoveries keep; empty if the replica does not know it. */
+    public static String cluster(ReplicaFinding table) {
+        int end = table.groupNonce().indexOf(RECOVERED);
+        return end < 0 ? table.groupNonce() : table.groupNonce().substring(0, end);
+    }
+
+    /**
+     * The events that make the chosen replica the only voter of a new table, and the other nodes
+     * its learners. An ordinary bootstrap would need the initial nodes, which may all be gone.
+     */
+    public static List<Event> continueTable(
+            String group, ReplicaState s, RecoveryChoice choice, String nonce, long wallMillis) {
+        EntryId origin = s.log().lastId();
+        Term term = GroupRecovery.firstEntryId(s.term(), origin, wallMillis).epoch();
+        Incarnation fresh = Incarnation.first(nonce);
+        GroupId id = new GroupId(group, cluster(choice.best().orElseThrow()) + RECOVERED + nonce);
+        Founding founding = new Founding(id, term, only(s.replica(), fresh), origin);
+        SortedMap<ReplicaId, Members.Aim> learners = new TreeMap<>();
+        nodes(choice).forEach(node -> learners.put(ReplicaId.of(node), Members.Aim.NONE));
+        learners.remove(s.replica());
+        Entry members =
+                Entry.of(
+                        new EntryId(term, origin.index().next()),
+                        s.log().stampMillis(),
+                        new Content.MembersChanged(
+                                new Members(founding.voters(), new TreeMap<>(), learners)));
+        GroupId from = s.founding().map(Founding::group).orElse(id);
+        return List.of(
+                new Event.SetApart(from, fresh, term),
+                new Event.GroupFounded(founding),
+                new Event.EntriesAppended(origin, List.of(members), s.commitIndex()));
+    }
+
+    /** A node that has a log was added, even if the chosen log does not say so yet. */
+    private static Stream<String> nodes(RecoveryChoice table) {
+        return Stream.concat(
+                table.best().orElseThrow().members().stream(),
+                table.found().stream()
+                        .filter(ReplicaFinding::hasEntries)
+                        .map(ReplicaFinding::node));
+    }
+
+    /**
+     * The first events of an emptied replica of the table. They make it wait for the chosen one,
+     * where an uninitialized replica would bootstrap an empty table with the other initial nodes.
+     */
+    public static List<Event> awaitTable(String group, RecoveryChoice choice, String nonce) {
+        ReplicaFinding chosen = choice.best().orElseThrow();
+        Incarnation fresh = Incarnation.first(nonce);
+        Founding provisional =
+                new Founding(
+                        new GroupId(group, cluster(chosen) + RECOVERED),
+                        Term.of(1),
+                        only(ReplicaId.of(chosen.node()), fresh));
+        return List.of(new Event.Started(fresh), new Event.RebuildStarted(provisional));
+    }
+
+    private static SortedMap<ReplicaId, Incarnation> only(ReplicaId voter, Incarnation as) {
+        SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
+        voters.put(voter, as);
+        return voters;
+    }
+
+    /**
+     * The next change that lets a partition bootstrap from its recovery source. The row first gets
+     * that node, which an old table may not know of, and loses the nodes that were drained because
+     * they never return. A report of the new group's leader makes a late change ineffective.
+     */
+    public static Optional<PlacementChange> rowChange(
+            Placement table, int partition, String source, Set<String> up) {
+        Row row = table.rows().get(partition);
+        List<String> nodes = new ArrayList<>(List.of(source));
+        fill(table, nodes, row.nodes(), row.nodes().size(), up);
+        fill(table, nodes, table.nodes().keySet(), row.nodes().size(), up);
+        if (!row.hasVoters(nodes)) {
+            return Optional.of(
+                    new PlacementChange.Report(partition, nodes, row.epoch(), row.index()));
+        }
+        return row.bootstrapped()
+                ? Optional.of(new PlacementChange.Recover(partition))
+                : Optional.empty();
+    }
+
+    private static void fill(
+            Placement table,
+            List<String> nodes,
+            Collection<String> from,
+            int size,
+            Set<String> up) {
+        Comparator<String> order =
+                Comparator.<String, Boolean>comparing(node -> !up.contains(node))
+                        .thenComparingInt(
+                                node ->
+                                        table.zoneConflicts(
+                                                Stream.concat(nodes.stream(), Stream.of(node))
+                                                        .toList()))
+                        .thenComparingInt(table::replicasOn);
+        while (nodes.size() < size) {
+            Optional<String> next =
+                    from.stream()
+                            .filter(node -> !nodes.contains(node) && !table.isDraining(node))
+                            .min(order);
+            if (next.isEmpty()) return;
+            nodes.add(next.get());
+        }
+    }
+}
