@@ -66,6 +66,7 @@ public final class Describe {
         if (change instanceof MemberChange.Add c) return "add " + names(c.replicas());
         if (change instanceof MemberChange.Promote c) return "promote " + names(c.replicas());
         if (change instanceof MemberChange.Remove c) return "remove " + names(c.replicas());
+        if (change instanceof MemberChange.Demote c) return "demote " + c.voter();
         if (change instanceof MemberChange.Replace c) {
             return "replace " + c.voter() + " with " + c.with();
         }

@@ -43,6 +43,13 @@ public sealed interface MemberChange {
         }
     }
 
+    /**
+     * This voter becomes a learner. Ringfence uses it for the placement table of partitions.
+     *
+     * @hidden
+     */
+    record Demote(ReplicaId voter) implements MemberChange {}
+
     static MemberChange add(String... replicas) {
         return new Add(ids(replicas));
     }

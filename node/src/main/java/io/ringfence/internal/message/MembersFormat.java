@@ -40,6 +40,9 @@ public final class MembersFormat {
             record.setRemove(record(c.replicas()));
         } else if (change instanceof MemberChange.Replace c) {
             record.getReplaceBuilder().setVoter(c.voter().name()).setWith(c.with().name());
+        } else if (change instanceof MemberChange.Demote c) {
+            // A voter takes its own place, as a learner. Earlier releases reject that as invalid.
+            record.getReplaceBuilder().setVoter(c.voter().name()).setWith(c.voter().name());
         } else {
             throw new AssertionError("no record for " + change);
         }
@@ -73,7 +76,9 @@ public final class MembersFormat {
             case REPLACE -> {
                 WireProto.MemberChange.Replace replace = record.getReplace();
                 ProtoValues.present(replace.hasVoter() && replace.hasWith());
-                yield MemberChange.replace(replace.getVoter(), replace.getWith());
+                yield replace.getVoter().equals(replace.getWith())
+                        ? new MemberChange.Demote(ReplicaId.of(replace.getVoter()))
+                        : MemberChange.replace(replace.getVoter(), replace.getWith());
             }
             default -> throw new IllegalArgumentException("unknown kind of membership change");
         };

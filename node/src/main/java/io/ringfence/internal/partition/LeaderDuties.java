@@ -14,6 +14,7 @@ import io.ringfence.protocol.partition.MoveRules;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.Row;
+import io.ringfence.protocol.partition.TableVoters;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -54,14 +55,12 @@ final class LeaderDuties {
         Subject subject = new Subject(host.group());
         if (!errands.isFree(subject)) return;
         Optional<PlacementChange> forget = MoveRules.forgotten(view.table(), led.committed());
+        BiFunction<Placement, Members, Optional<MemberChange>> rule =
+                (now, members) -> TableVoters.ALL.change(now, members, view.up(), led.promoted());
         if (forget.isPresent()) {
             errands.run(subject, table.submit(forget.get(), TableClient.TIMEOUT));
-        } else if (MoveRules.tableChange(view.table(), led.latest(), view.up()).isPresent()) {
-            errands.run(
-                    subject,
-                    change(
-                            table.replica(),
-                            (now, members) -> MoveRules.tableChange(now, members, view.up())));
+        } else if (rule.apply(view.table(), led.latest()).isPresent()) {
+            errands.run(subject, change(table.replica(), rule));
         }
     }
 
@@ -74,12 +73,12 @@ final class LeaderDuties {
                 MoveRules.report(p, row, led.committed(), led.epoch(), led.commitIndex());
         if (report.isPresent()) {
             errands.run(subject, table.submit(report.get(), TableClient.TIMEOUT));
-        } else if (MoveRules.change(row, led.latest()).isPresent()) {
+        } else if (MoveRules.change(placement, row, led.latest()).isPresent()) {
             errands.run(
                     subject,
                     change(
                             replica,
-                            (now, members) -> MoveRules.change(now.rows().get(p), members)));
+                            (now, members) -> MoveRules.change(now, now.rows().get(p), members)));
         }
     }
 

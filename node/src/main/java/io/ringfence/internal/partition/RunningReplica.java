@@ -53,7 +53,12 @@ public record RunningReplica<C, R>(
     }
 
     /** The members as of the commit index of the leader on this node. */
-    record Led(Members committed, Members latest, long epoch, long commitIndex) {}
+    record Led(
+            Members committed,
+            Members latest,
+            Set<ReplicaId> promoted,
+            long epoch,
+            long commitIndex) {}
 
     boolean leads() {
         return shared.published().fence().isPresent();
@@ -74,6 +79,7 @@ public record RunningReplica<C, R>(
                                 new Led(
                                         history.members(group, commit),
                                         history.members(group),
+                                        history.promoted(group),
                                         fence.get().epoch().value(),
                                         commit.value()));
     }

@@ -71,7 +71,7 @@ final class LeaderMembers {
         if (known) return next(step);
         Members changed = after(m.change(), now.members());
         // Voters are removed only after enough of the remaining ones have confirmed a round.
-        return changed.areChanging() ? next(step) : Optional.of(changed);
+        return changed.voters().equals(now.members().voters()) ? Optional.of(changed) : next(step);
     }
 
     private static void reject(LeaderStep step, long request, String reason) {
@@ -92,6 +92,7 @@ final class LeaderMembers {
         if (change instanceof MemberChange.Replace c) {
             return m.voters().containsKey(c.with()) && !m.voters().containsKey(c.voter());
         }
+        if (change instanceof MemberChange.Demote c) return !m.voters().containsKey(c.voter());
         throw new AssertionError("no such change: " + change);
     }
 
@@ -125,6 +126,12 @@ final class LeaderMembers {
         } else if (change instanceof MemberChange.Remove c) {
             voters.keySet().removeAll(c.replicas());
             learners.keySet().removeAll(c.replicas());
+        } else if (change instanceof MemberChange.Demote c) {
+            // A joint entry cannot name a voter as a learner. None is needed, because majorities
+            // that differ by one voter overlap (Raft dissertation §4.1).
+            voters.remove(c.voter());
+            learners.put(c.voter(), Aim.NONE);
+            return new Members(voters, new TreeMap<>(), learners);
         }
         SortedMap<ReplicaId, Incarnation> before = new TreeMap<>();
         if (!voters.equals(now.voters())) before.putAll(now.voters());
@@ -137,7 +144,7 @@ final class LeaderMembers {
         learners.replaceAll((learner, aim) -> aim.equals(replacement) ? Aim.NONE : aim);
     }
 
-    /** The joint membership for a pending removal, if any. Rejects a removal that timed out. */
+    /** The membership for a pending removal or demotion, if any. Rejects one that timed out. */
     private static Optional<Members> removed(LeaderStep step, Membership m) {
         Membership.Waiting removal = m.removal().orElse(null);
         if (removal == null) return Optional.empty();

@@ -51,7 +51,8 @@ final class MemberChangeValidator {
         }
         boolean none =
                 change instanceof MemberChange.Remove c
-                        && c.replicas().containsAll(now.voters().keySet());
+                        ? c.replicas().containsAll(now.voters().keySet())
+                        : change instanceof MemberChange.Demote && now.voters().size() == 1;
         return none ? Optional.of("the group would have no voters") : Optional.empty();
     }
 

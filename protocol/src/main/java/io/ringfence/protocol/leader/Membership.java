@@ -59,10 +59,12 @@ public record Membership(
         return new Membership(members, changedBy, sinceMillis, waiting, round);
     }
 
-    /** The pending request to remove voters, which waits for the others to confirm a round. */
+    /** The pending request to remove or demote voters, which waits for a round of the others. */
     Optional<Waiting> removal() {
         for (Waiting each : waiting) {
-            boolean removes = each.change() instanceof MemberChange.Remove;
+            boolean removes =
+                    each.change() instanceof MemberChange.Remove
+                            || each.change() instanceof MemberChange.Demote;
             if (removes && each.at().equals(changedBy)) return Optional.of(each);
         }
         return Optional.empty();

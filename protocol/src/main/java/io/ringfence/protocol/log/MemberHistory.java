@@ -10,7 +10,9 @@ import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.ReplicaId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The membership changes and readmissions in one {@link Log}, whether committed or not. */
 public final class MemberHistory {
@@ -99,6 +101,21 @@ public final class MemberHistory {
         }
         Members members = named.map(NamedMembers::members).orElseGet(() -> Members.of(founding));
         return members.readmitted(readmitted);
+    }
+
+    /** The voters that the newest change has added; empty if it has added none. */
+    public SortedSet<ReplicaId> promoted(Founding founding) {
+        SortedSet<ReplicaId> promoted = new TreeSet<>();
+        Optional<NamedMembers> last = namedMembers(founding);
+        last.flatMap(named -> namedMembers(founding, Index.of(named.at().index().value() - 1)))
+                .map(NamedMembers::members)
+                .filter(Members::areChanging)
+                .ifPresent(
+                        joint -> {
+                            promoted.addAll(joint.voters().keySet());
+                            promoted.removeAll(joint.before().keySet());
+                        });
+        return promoted;
     }
 
     /** The incarnation as which a replica votes, according to the bootstrap and this log. */

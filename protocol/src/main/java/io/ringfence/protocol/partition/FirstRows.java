@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 
 /** The first placement, which follows from the number of partitions and the initial nodes. */
 public final class FirstRows {
-    private static final int REPLICAS = 3;
-
     private FirstRows() {}
 
     /** The first node of a partition. It does not depend on zones, so a restore can compute it. */
@@ -24,7 +22,9 @@ public final class FirstRows {
         for (int p = 0; p < layout.partitions(); p++) {
             rows.add(new ArrayList<>(List.of(firstNode(p, layout.voters()))));
         }
-        for (int replica = 1; replica < Math.min(REPLICAS, layout.voters().size()); replica++) {
+        for (int replica = 1;
+                replica < Math.min(Placement.REPLICAS, layout.voters().size());
+                replica++) {
             for (List<String> row : rows) row.add(next(table, layout.voters(), rows, row));
         }
         return rows.stream().map(row -> new Row(row, Optional.empty(), false, 0, 0)).toList();

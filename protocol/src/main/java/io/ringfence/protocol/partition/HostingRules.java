@@ -58,8 +58,9 @@ public class HostingRules {
         }
         boolean founds = !row.bootstrapped() && row.nodes().contains(node);
         if (founds && held != Held.FOUNDER) {
-            if (!mayBootstrap(evidence)) return evidence.isEmpty() ? Step.CONFIRM : Step.NONE;
-            return runs ? Step.STOP : Step.START_FOUNDER;
+            if (mayBootstrap(evidence)) return runs ? Step.STOP : Step.START_FOUNDER;
+            if (evidence.isEmpty()) return Step.CONFIRM;
+            return !runs && runsWithoutTable(held) ? Step.START_JOINER : Step.NONE;
         }
         // Data is run even if the table does not want it, because the partition may need its vote.
         boolean wanted = row.involves(node) || held != Held.NOTHING;
@@ -72,6 +73,11 @@ public class HostingRules {
                 && evidence.members()
                         .filter(m -> !m.all().contains(ReplicaId.of(node)))
                         .isPresent();
+    }
+
+    /** After a restart, the node's copy of the table may not show the bootstrap yet. */
+    boolean runsWithoutTable(Held held) {
+        return held != Held.NOTHING;
     }
 
     /** By a stale row, former hosts would bootstrap a partition for the second time, empty. */

@@ -4,13 +4,11 @@ import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** What a leader does so that its group and the placement table agree. */
 public final class MoveRules {
@@ -33,14 +31,25 @@ public final class MoveRules {
     /**
      * The membership change that starts the row's move, or that cleans up after a withdrawn one.
      */
-    public static Optional<MemberChange> change(Row row, Members latest) {
+    public static Optional<MemberChange> change(Placement table, Row row, Members latest) {
         if (latest.areChanging() || !row.hasVoters(names(latest.voters().keySet()))) {
             return Optional.empty();
         }
         SortedSet<ReplicaId> strays = new TreeSet<>(latest.learners().keySet());
         strays.removeIf(learner -> row.involves(learner.name()));
         if (!strays.isEmpty()) return Optional.of(new MemberChange.Remove(strays));
-        return row.move().flatMap(move -> replacement(latest, move.from(), move.to()));
+        return row.move()
+                .flatMap(
+                        move ->
+                                table.grows(row)
+                                        ? addition(latest, move.to())
+                                        : replacement(latest, move.from(), move.to()));
+    }
+
+    private static Optional<MemberChange> addition(Members members, String to) {
+        Members.Aim aim = members.learners().get(ReplicaId.of(to));
+        if (Members.Aim.TO_VOTE.equals(aim)) return Optional.empty();
+        return Optional.of(aim == null ? MemberChange.add(to) : MemberChange.promote(to));
     }
 
     private static Optional<MemberChange> replacement(Members members, String from, String to) {
@@ -52,40 +61,15 @@ public final class MoveRules {
     /** The node that should lead: the first of the row that is steady, and keeps its replica. */
     public static Optional<String> leader(Placement table, Row row, Set<String> steady) {
         return row.nodes().stream()
-                .filter(node -> steady.contains(node) && !table.isDraining(node))
-                .filter(node -> row.move().filter(move -> move.from().equals(node)).isEmpty())
+                .filter(node -> steady.contains(node) && keeps(table, row, node))
                 .findFirst();
     }
 
-    /** Promotes a learner of the table's own group after an operator has removed a voter. */
-    public static Optional<MemberChange> tableChange(
-            Placement table, Members members, Set<String> up) {
-        List<String> voters = names(members.voters().keySet());
-        if (members.areChanging()
-                || table.rows().isEmpty()
-                || voters.size() >= table.rows().get(0).nodes().size()) {
-            return Optional.empty();
-        }
-        List<String> candidates =
-                names(members.learners().keySet()).stream()
-                        .filter(
-                                node ->
-                                        up.contains(node)
-                                                && table.nodes().containsKey(node)
-                                                && !table.isDraining(node))
-                        .toList();
-        if (candidates.stream()
-                .anyMatch(node -> members.learners().get(ReplicaId.of(node)).votes())) {
-            return Optional.empty();
-        }
-        return candidates.stream()
-                .min(
-                        Comparator.comparingInt(
-                                node ->
-                                        table.zoneConflicts(
-                                                Stream.concat(voters.stream(), Stream.of(node))
-                                                        .toList())))
-                .map(MemberChange::promote);
+    /** Whether the node has a voting replica of the row, which is not about to leave it. */
+    public static boolean keeps(Placement table, Row row, String node) {
+        return row.nodes().contains(node)
+                && !table.isDraining(node)
+                && table.planned(row).contains(node);
     }
 
     /** Removes a node from the table that has left the table's group. */
@@ -99,7 +83,7 @@ public final class MoveRules {
                 .map(PlacementChange.Forget::new);
     }
 
-    private static List<String> names(Collection<ReplicaId> replicas) {
+    static List<String> names(Collection<ReplicaId> replicas) {
         return replicas.stream().map(ReplicaId::name).toList();
     }
 }

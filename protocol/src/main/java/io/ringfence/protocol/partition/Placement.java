@@ -24,6 +24,8 @@ public record Placement(
         SortedMap<String, String> keys,
         SortedMap<String, Layout> proposed,
         long pause) {
+    static final int REPLICAS = 3;
+
     public static final Placement EMPTY =
             new Placement(0, new TreeMap<>(), List.of(), new TreeMap<>(), new TreeMap<>(), 0);
 
@@ -66,6 +68,34 @@ public record Placement(
         return nodes.containsKey(node) && nodes.get(node).draining();
     }
 
+    /** The nodes that are not draining. */
+    public List<String> hosts() {
+        return nodes.keySet().stream().filter(node -> !isDraining(node)).toList();
+    }
+
+    /**
+     * How many replicas the row has yet to get. Two would stop with either node, so it takes three.
+     */
+    public int lacking(Row row) {
+        return hosts().size() < REPLICAS ? 0 : Math.max(0, REPLICAS - row.nodes().size());
+    }
+
+    /**
+     * Whether the row's move adds a replica, and keeps its source. The row does not record that, so
+     * a leader of an earlier release makes it an ordinary move, which is harmless.
+     */
+    public boolean grows(Row row) {
+        return lacking(row) > 0 && row.move().filter(m -> !isDraining(m.from())).isPresent();
+    }
+
+    /** The nodes of the row once its move has completed. */
+    List<String> planned(Row row) {
+        List<String> planned = new ArrayList<>(row.nodes());
+        row.move().filter(move -> !grows(row)).ifPresent(move -> planned.remove(move.from()));
+        row.move().ifPresent(move -> planned.add(move.to()));
+        return planned;
+    }
+
     /** The number of replicas that the node has or is receiving. */
     public int replicasOn(String node) {
         return (int) rows.stream().filter(row -> row.involves(node)).count();
@@ -95,6 +125,18 @@ public record Placement(
             zones.add(host.zone());
         }
         return conflicts;
+    }
+
+    /** How many of those nodes fail together with the zone of that node. */
+    long inZoneOf(String node, List<String> some) {
+        return some.stream()
+                .filter(other -> other.equals(node) || zoneConflicts(List.of(node, other)) > 0)
+                .count();
+    }
+
+    /** Whether a majority of those nodes remains after the loss of any one zone. */
+    boolean survivesAnyZone(List<String> some) {
+        return some.stream().allMatch(node -> 2 * inZoneOf(node, some) < some.size());
     }
 
     Placement with(String node, Host host) {

@@ -81,7 +81,7 @@ public sealed interface PlacementChange {
             if (table.isDraining(node) == draining) return table;
             Placement next =
                     table.with(node, new Placement.Host(table.nodes().get(node).zone(), draining));
-            if (draining) requireEnough(next);
+            if (draining) requireEnough(table, next);
             return next.with(
                     table.rows().stream()
                             .map(row -> row.with(row.move().filter(this::stays)))
@@ -92,9 +92,13 @@ public sealed interface PlacementChange {
             return !(draining ? move.to() : move.from()).equals(node);
         }
 
-        private void requireEnough(Placement next) {
-            int needed = next.rows().get(0).nodes().size();
-            long left = next.nodes().values().stream().filter(host -> !host.draining()).count();
+        private void requireEnough(Placement table, Placement next) {
+            int needed =
+                    table.rows().stream()
+                            .mapToInt(row -> table.planned(row).size())
+                            .max()
+                            .orElse(0);
+            int left = next.hosts().size();
             if (left >= needed) return;
             throw new IllegalArgumentException(
                     "each partition needs "

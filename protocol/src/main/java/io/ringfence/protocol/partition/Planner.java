@@ -9,12 +9,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Chooses the next change of the placement. It empties draining nodes, separates replicas that
- * share a zone, evens out the replicas, and then the leaders. Its input may be stale, because the
- * table checks each change, and no move loses data.
+ * Chooses the next change of the placement. It empties draining nodes, gives each partition three
+ * replicas, separates replicas that share a zone, evens out the replicas, and then the leaders. Its
+ * input may be stale, because the table checks each change, and no move loses data.
  *
  * @param up the nodes that are reachable
  * @param lost the nodes that cannot complete a move
@@ -36,10 +37,13 @@ public record Planner(
     public Optional<PlacementChange> next() {
         SortedMap<String, Integer> counts = new TreeMap<>();
         table.nodes().keySet().forEach(node -> counts.put(node, 0));
-        table.rows().forEach(row -> row.planned().forEach(n -> counts.merge(n, 1, Integer::sum)));
+        table.rows()
+                .forEach(row -> table.planned(row).forEach(n -> counts.merge(n, 1, Integer::sum)));
         List<Option> options = options(counts);
         return withdrawal()
                 .or(() -> start(forDraining(options)))
+                .or(() -> start(forGrowth(options, 1)))
+                .or(() -> start(forGrowth(options, 2)))
                 .or(() -> start(options.stream().filter(o -> isSound(o) && o.conflicts() < 0)))
                 .or(() -> start(forBalance(options, counts)))
                 .or(this::spread);
@@ -78,7 +82,7 @@ public record Planner(
     private Option option(int partition, Row.Move move, SortedMap<String, Integer> counts) {
         Row row = table.rows().get(partition);
         int conflicts =
-                table.zoneConflicts(row.with(Optional.of(move)).planned())
+                table.zoneConflicts(table.planned(row.with(Optional.of(move))))
                         - table.zoneConflicts(row.nodes());
         return new Option(
                 partition,
@@ -89,13 +93,34 @@ public record Planner(
                 row.nodes().get(0).equals(move.from()));
     }
 
-    /** Each replica waits for its best node, or it would have to move a second time. */
     private Stream<Option> forDraining(List<Option> options) {
+        return bestOfEach(options.stream().filter(o -> table.isDraining(o.move().from())));
+    }
+
+    /** Two replicas stop with either node, so a second is added only if a third can follow. */
+    private Stream<Option> forGrowth(List<Option> options, int lacking) {
+        return bestOfEach(
+                options.stream()
+                        .filter(o -> table.lacking(row(o)) == lacking && isSteady(row(o)))
+                        .filter(
+                                o ->
+                                        options.stream()
+                                                        .filter(
+                                                                other ->
+                                                                        other.partition()
+                                                                                == o.partition())
+                                                        .count()
+                                                >= lacking));
+    }
+
+    private Row row(Option option) {
+        return table.rows().get(option.partition());
+    }
+
+    /** Each replica waits for its best node, or it would have to move a second time. */
+    private static Stream<Option> bestOfEach(Stream<Option> options) {
         SortedMap<Integer, Option> best = new TreeMap<>();
-        for (Option each : options) {
-            if (!table.isDraining(each.move().from())) continue;
-            best.merge(each.partition(), each, (a, b) -> BEST.compare(a, b) <= 0 ? a : b);
-        }
+        options.forEach(each -> best.merge(each.partition(), each, BinaryOperator.minBy(BEST)));
         return best.values().stream();
     }
 
@@ -116,8 +141,11 @@ public record Planner(
 
     /** A partition that lacks a replica, or that has one to give up, moves nothing else. */
     private boolean isSound(Option option) {
-        return table.rows().get(option.partition()).nodes().stream()
-                .allMatch(node -> up.contains(node) && !table.isDraining(node));
+        return table.lacking(row(option)) == 0 && isSteady(row(option));
+    }
+
+    private boolean isSteady(Row row) {
+        return row.nodes().stream().allMatch(node -> up.contains(node) && !table.isDraining(node));
     }
 
     private Optional<PlacementChange> start(Stream<Option> options) {
@@ -127,8 +155,7 @@ public record Planner(
     }
 
     static boolean isReceiving(Placement table, String node) {
-        return table.rows().stream()
-                .anyMatch(row -> row.involves(node) && !row.nodes().contains(node));
+        return table.rows().stream().anyMatch(row -> row.isMovingTo(node));
     }
 
     private Optional<PlacementChange> spread() {

@@ -15,7 +15,7 @@ import java.util.TreeSet;
  */
 public record Row(
         List<String> nodes, Optional<Move> move, boolean bootstrapped, long epoch, long index) {
-    /** The replica on one node is being replaced by a replica on another node. */
+    /** A replica on another node replaces that on one node, or {@link Placement#grows joins} it. */
     public record Move(String from, String to) {}
 
     public Row {
@@ -24,15 +24,11 @@ public record Row(
 
     /** Whether the node has a replica, or is receiving one. */
     public boolean involves(String node) {
-        return nodes.contains(node) || move.filter(m -> m.to().equals(node)).isPresent();
+        return nodes.contains(node) || isMovingTo(node);
     }
 
-    /** The nodes once the move has completed. */
-    List<String> planned() {
-        if (move.isEmpty()) return nodes;
-        return nodes.stream()
-                .map(node -> node.equals(move.get().from()) ? move.get().to() : node)
-                .toList();
+    boolean isMovingTo(String node) {
+        return move.filter(m -> m.to().equals(node)).isPresent();
     }
 
     boolean hasVoters(Collection<String> voters) {

@@ -56,7 +56,7 @@ class PlannerTest {
         do {
             for (int p = 0; p < table.rows().size(); p++) {
                 if (table.rows().get(p).move().isEmpty()) continue;
-                report(p, table.rows().get(p).planned());
+                report(p, table.planned(table.rows().get(p)));
                 moves++;
             }
             for (var change = next(); change.isPresent(); change = next()) {

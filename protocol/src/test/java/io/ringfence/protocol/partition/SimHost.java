@@ -264,7 +264,7 @@ final class SimHost {
                         fence.epoch().value(),
                         replica.applied);
         if (report.isPresent()) submit("leading " + p, report.get());
-        else if (MoveRules.change(row, replica.latestMembers()).isPresent()) change(p);
+        else if (MoveRules.change(copy, row, replica.latestMembers()).isPresent()) change(p);
         else {
             MoveRules.leader(copy, row, up)
                     .filter(node -> !node.equals(name))
@@ -285,7 +285,10 @@ final class SimHost {
     private void change(int p, Optional<Result> said, Optional<Placement> read) {
         Optional<MemberChange> change =
                 said.isPresent() && read.isPresent()
-                        ? MoveRules.change(read.get().rows().get(p), said.get().members().members())
+                        ? MoveRules.change(
+                                read.get(),
+                                read.get().rows().get(p),
+                                said.get().members().members())
                         : Optional.empty();
         if (change.isEmpty()) {
             busy.remove("leading " + p);

@@ -88,7 +88,7 @@ final class SimLeadership {
         NavigableSet<ReplicaId> peers = new TreeSet<>();
         if (replica.disk.state.founding().isPresent()) peers.addAll(replica.latestMembers().all());
         for (Row row : replica.host.row(replica.partition).stream().toList()) {
-            Stream.concat(row.nodes().stream(), row.planned().stream())
+            Stream.concat(row.nodes().stream(), row.move().map(Row.Move::to).stream())
                     .map(ReplicaId::of)
                     .forEach(peers::add);
         }
