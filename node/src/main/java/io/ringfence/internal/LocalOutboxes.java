@@ -179,10 +179,12 @@ final class LocalOutboxes<C, R> {
             return CompletableFuture.completedFuture(new Outcome.Unknown<>(NOT_RESUMED));
         }
         return status(group, end.left())
-                .thenApply(status -> named(status.orElseGet(other -> List.of()), outbox))
                 .thenCompose(
                         now ->
-                                now.filter(s -> s.stopped().isEmpty()).isPresent()
+                                now instanceof Outcome.Done<List<OutboxStatus>> done
+                                                && named(done.result(), outbox)
+                                                        .flatMap(OutboxStatus::stopped)
+                                                        .isEmpty()
                                         ? CompletableFuture.completedFuture(sent)
                                         : CompletableFuture.supplyAsync(() -> sent, AFTER_A_PAUSE)
                                                 .thenCompose(s -> resumed(group, outbox, s, end)));

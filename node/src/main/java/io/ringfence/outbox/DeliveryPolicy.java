@@ -1,5 +1,6 @@
 package io.ringfence.outbox;
 
+import io.ringfence.protocol.effects.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +26,7 @@ public final class DeliveryPolicy<E> {
     /** One call at a time, attempts without end, and pauses that double from 100 ms to 30 s. */
     public static final DeliveryPolicy<Object> DEFAULT =
             new DeliveryPolicy<>(
-                    1,
-                    event -> "",
-                    new Retries(
-                            Integer.MAX_VALUE,
-                            Duration.ofMillis(100),
-                            Duration.ofSeconds(30),
-                            List.of()));
+                    1, event -> "", new Retries(Integer.MAX_VALUE, Backoff.DEFAULT, List.of()));
 
     /** Each call takes two threads. */
     private static final int CONCURRENCY_MAX = 256;
@@ -39,10 +34,7 @@ public final class DeliveryPolicy<E> {
     private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
     private record Retries(
-            int attempts,
-            Duration first,
-            Duration longest,
-            List<Class<? extends Throwable>> permanent) {}
+            int attempts, Backoff backoff, List<Class<? extends Throwable>> permanent) {}
 
     private final int concurrency;
     private final Function<? super E, ?> key;
@@ -81,7 +73,7 @@ public final class DeliveryPolicy<E> {
             throw new IllegalArgumentException(
                     "the number of attempts is " + attempts + ", but must be at least 1");
         }
-        return with(new Retries(attempts, retries.first(), retries.longest(), retries.permanent()));
+        return with(new Retries(attempts, retries.backoff(), retries.permanent()));
     }
 
     /** Sets the pauses between attempts, which double from the first to the longest. */
@@ -97,16 +89,15 @@ public final class DeliveryPolicy<E> {
                             + ", but must be from 1 ms to one day, and the first must not be the"
                             + " longer");
         }
-        return with(new Retries(retries.attempts(), first, longest, retries.permanent()));
+        Backoff backoff = new Backoff(first.toMillis(), longest.toMillis());
+        return with(new Retries(retries.attempts(), backoff, retries.permanent()));
     }
 
     /** Makes an event a dead letter at once if the handler throws this class or a subclass. */
     public DeliveryPolicy<E> withoutRetryOn(Class<? extends Throwable> permanent) {
         List<Class<? extends Throwable>> all = new ArrayList<>(retries.permanent());
         all.add(permanent);
-        return with(
-                new Retries(
-                        retries.attempts(), retries.first(), retries.longest(), List.copyOf(all)));
+        return with(new Retries(retries.attempts(), retries.backoff(), List.copyOf(all)));
     }
 
     private DeliveryPolicy<E> with(Retries other) {
@@ -133,7 +124,6 @@ public final class DeliveryPolicy<E> {
                 || retries.permanent().stream().anyMatch(type -> type.isInstance(thrown))) {
             return Optional.empty();
         }
-        Duration pause = retries.first().multipliedBy(1L << Math.min(failures - 1, 30));
-        return Optional.of(pause.compareTo(retries.longest()) < 0 ? pause : retries.longest());
+        return Optional.of(Duration.ofMillis(retries.backoff().millisAfter(failures)));
     }
 }

@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param oldestPosition of the next event within its entry; empty when the outbox is empty, or the
  *     node runs an earlier build
  * @param stopped why delivery waits for {@code GroupHandle.acceptPosition}: {@code gap}, {@code
- *     foreign} or {@code restored}. {@code lastError} then has the details
+ *     foreign} or {@code restored}, and {@code lost} for the messages to a partition. {@code
+ *     lastError} then has the details
  * @param call the oldest call of the handler that is in flight
  * @param deadLetters the number of events that were given up. They count towards {@code bytes}, but
  *     not towards {@code events}

@@ -19,6 +19,7 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
     public static final String ALL_RECEIVERS = "to.*";
 
     private static final String TO = "to.";
+    private static final String FROM = "from.";
 
     /** The outbox of the messages to that partition. */
     public static String outboxTo(int partition) {
@@ -27,7 +28,11 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
 
     /** The name under which a receiver records the last message from that partition. */
     public static String inboxFrom(int partition) {
-        return "from." + partition;
+        return FROM + partition;
+    }
+
+    public static boolean isInbox(String name) {
+        return name.startsWith(FROM);
     }
 
     public static boolean isToPartition(String outbox) {

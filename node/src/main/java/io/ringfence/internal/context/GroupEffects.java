@@ -149,6 +149,7 @@ public final class GroupEffects {
 
     /** Like {@link #failed}, for a position that an operator has to accept. */
     public void stopped(String outbox, int count, String error, String kind) {
+        used = true;
         failures.put(outbox, new Failure(count, error, Optional.of(kind)));
         metrics.deliveryFailed(outbox);
     }
@@ -196,21 +197,24 @@ public final class GroupEffects {
 
     public EffectsStatus status() {
         PendingEffects now = applied;
-        SortedSet<String> names = new TreeSet<>(handled);
-        names.addAll(now.outboxes().keySet());
         return new EffectsStatus(
                 now.timers().size(),
                 since(now.nextTimerMillis()),
-                names.stream().map(this::status).toList());
+                names().stream().map(this::status).toList());
+    }
+
+    /** An outbox of messages can stop at a gap while it is empty. */
+    private SortedSet<String> names() {
+        SortedSet<String> names = new TreeSet<>(handled);
+        names.addAll(applied.outboxes().keySet());
+        failures.forEach((name, failure) -> failure.stopped().ifPresent(any -> names.add(name)));
+        return names;
     }
 
     /** The sums of the outboxes to all partitions, and the age of their oldest message. */
     private OutboxStatus allReceivers() {
         List<OutboxStatus> all =
-                applied.outboxes().keySet().stream()
-                        .filter(Envelope::isToPartition)
-                        .map(this::status)
-                        .toList();
+                names().stream().filter(Envelope::isToPartition).map(this::status).toList();
         return new OutboxStatus(
                 Envelope.ALL_RECEIVERS,
                 all.stream().mapToLong(OutboxStatus::events).sum(),

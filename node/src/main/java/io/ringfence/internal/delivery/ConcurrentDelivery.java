@@ -3,25 +3,21 @@ package io.ringfence.internal.delivery;
 import io.ringfence.LeaderTask.Leadership;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
-import io.ringfence.api.internal.client.ClientRequest;
-import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.Deliveries.Delivery;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
-import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Acknowledgement.Kind;
+import io.ringfence.protocol.effects.Backoff;
 import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -51,11 +47,10 @@ final class ConcurrentDelivery<E, C> {
     private final HandlerCodec<E, C> codec;
     private final Outbox.Each<E, C> outbox;
     private final DeliveryPolicy<? super E> policy;
-    private final Requester<C, ?> requester;
+    private final DeliveryRun run;
     private final GroupEffects effects;
     private final ThreadPoolExecutor callers;
     private final ThreadLocal<HandlerCalls> calls;
-    private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
     private final Deliveries deliveries = new Deliveries();
     private final long startNanos = System.nanoTime();
     private EventId added = EventId.ZERO;
@@ -67,12 +62,12 @@ final class ConcurrentDelivery<E, C> {
     ConcurrentDelivery(
             HandlerCodec<E, C> codec,
             Outbox.Each<E, C> outbox,
-            Requester<C, ?> requester,
+            DeliveryRun run,
             DeliverySettings settings) {
         this.codec = codec;
         this.outbox = outbox;
         this.policy = outbox.handler().policy().orElseThrow();
-        this.requester = requester;
+        this.run = run;
         this.effects = codec.shared().decisions().effects();
         this.calls =
                 ThreadLocal.withInitial(
@@ -115,9 +110,6 @@ final class ConcurrentDelivery<E, C> {
 
     @SuppressWarnings("ReferenceEquality") // an unchanged outbox is the same object
     private void step() throws InterruptedException {
-        for (Runnable result = results.poll(); result != null; result = results.poll()) {
-            result.run();
-        }
         OutboxQueue queue = queue();
         for (OutboxEvent each : queue.eventsAfter(added)) {
             deliveries.add(each, keyOf(each));
@@ -131,9 +123,7 @@ final class ConcurrentDelivery<E, C> {
             attempt(next.get());
         }
         long waitNanos = hasRoom() ? deliveries.nextDueNanos() - nowNanos() : Long.MAX_VALUE;
-        effects.await(
-                () -> !results.isEmpty() || queue() != queue,
-                Duration.ofNanos(Math.min(waitNanos, IDLE.toNanos())));
+        run.await(() -> queue() != queue, Duration.ofNanos(Math.min(waitNanos, IDLE.toNanos())));
     }
 
     private boolean hasRoom() {
@@ -185,8 +175,8 @@ final class ConcurrentDelivery<E, C> {
             Thread.currentThread().interrupt();
             return;
         }
-        post(() -> calling--);
-        post(result);
+        run.post(() -> calling--);
+        run.post(result);
     }
 
     private Optional<Payload> handle(OutboxEvent event) throws Exception {
@@ -194,24 +184,17 @@ final class ConcurrentDelivery<E, C> {
         return codec.handle(outbox, event);
     }
 
-    private void post(Runnable result) {
-        results.add(result);
-        effects.wake();
-    }
-
     private void acknowledge(Delivery delivery, Acknowledgement what, Optional<Payload> command) {
-        delivery.acknowledgement = Optional.of(EffectsCodec.encode(what, command));
+        delivery.acknowledgement = Optional.of(what);
+        delivery.command = command;
         send(delivery);
     }
 
     private void send(Delivery delivery) {
         uncommitted++;
-        requester
-                .requestRaw(
-                        ClientRequest.Kind.ACKNOWLEDGE,
-                        delivery.acknowledgement.orElseThrow(),
-                        OutboxDelivery.ACKNOWLEDGE_TIMEOUT)
-                .thenAccept(outcome -> post(() -> sent(delivery, outcome)));
+        run.then(
+                run.acknowledge(delivery.acknowledgement.orElseThrow(), delivery.command),
+                outcome -> sent(delivery, outcome));
     }
 
     /**
@@ -228,7 +211,7 @@ final class ConcurrentDelivery<E, C> {
             // No fault of the event, so it uses up no attempt.
             pause(delivery, Duration.ofMillis(overloaded.retryAfterMillis()));
         } else {
-            pause(delivery, Backoff.after(1));
+            pause(delivery, Duration.ofMillis(Backoff.DEFAULT.firstMillis()));
         }
     }
 

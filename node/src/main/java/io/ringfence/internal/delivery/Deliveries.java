@@ -1,6 +1,7 @@
 package io.ringfence.internal.delivery;
 
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxEvent;
 import java.util.ArrayDeque;
@@ -25,8 +26,10 @@ final class Deliveries {
         private final Object key;
         int failures;
 
-        /** The encoded acknowledgement, once the handler has returned or is given up. */
-        Optional<Payload> acknowledgement = Optional.empty();
+        /** Present once the handler has returned or is given up. */
+        Optional<Acknowledgement> acknowledgement = Optional.empty();
+
+        Optional<Payload> command = Optional.empty();
 
         private long dueNanos;
         private boolean busy;

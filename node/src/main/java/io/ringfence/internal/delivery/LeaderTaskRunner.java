@@ -5,6 +5,7 @@ import io.ringfence.Registration;
 import io.ringfence.fence.internal.OpenConnections;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.effects.Backoff;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
@@ -153,18 +154,20 @@ public final class LeaderTaskRunner implements Registration {
                     return;
                 }
                 failures =
-                        System.nanoTime() - startNanos > Backoff.LONGEST.toNanos()
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)
+                                        > Backoff.DEFAULT.longestMillis()
                                 ? 1
                                 : failures + 1;
                 LOG.warn(
                         "the task {} failed, and runs again in {} ms",
                         name,
-                        Backoff.after(failures).toMillis(),
+                        Backoff.DEFAULT.millisAfter(failures),
                         e);
             }
             // The task may have interrupted itself.
             Thread.interrupted();
-            if (epoch.isActive()) TimeUnit.MILLISECONDS.sleep(Backoff.after(failures).toMillis());
+            if (epoch.isActive())
+                TimeUnit.MILLISECONDS.sleep(Backoff.DEFAULT.millisAfter(failures));
         }
     }
 

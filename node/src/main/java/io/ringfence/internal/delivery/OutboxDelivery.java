@@ -4,7 +4,6 @@ import io.ringfence.LeaderTask;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
@@ -12,10 +11,10 @@ import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.outbox.internal.Position;
 import io.ringfence.outbox.internal.PositionedTarget;
-import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.Backoff;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxEvent;
@@ -40,7 +39,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxDelivery.class);
     private static final int BATCH_EVENTS_MAX = 4_096;
     private static final long BATCH_BYTES_MAX = 4 << 20;
-    static final Duration ACKNOWLEDGE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration ACKNOWLEDGE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Handler calls that return no command share one acknowledgement, for at most this long. */
     private static final long UNACKNOWLEDGED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -58,6 +57,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
 
     // State of the current run.
     private Leadership leadership;
+    private DeliveryRun run;
     private EventId acknowledged;
     private int batchEvents;
     private int failures;
@@ -98,6 +98,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     @Override
     public synchronized void run(Leadership current) throws InterruptedException {
         leadership = current;
+        run = new DeliveryRun(shared, requester, ACKNOWLEDGE_TIMEOUT);
         acknowledged = EventId.ZERO;
         batchEvents = BATCH_EVENTS_MAX;
         positionChecked = positioned.isEmpty();
@@ -162,7 +163,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                 && each.handler().policy().isPresent()
                 && isTracking()) {
             calls.close();
-            new ConcurrentDelivery<>(codec, each, requester, settings).run(leadership);
+            new ConcurrentDelivery<>(codec, each, run, settings).run(leadership);
             return;
         }
         List<OutboxEvent> batch = batch(pending.outbox(outbox.name()).after(acknowledged));
@@ -269,10 +270,9 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private void acknowledge(EventId upTo, Optional<Payload> command) throws InterruptedException {
         if (!upTo.isAfter(acknowledged)) return;
         Acknowledgement done = new Acknowledgement(outbox.name(), upTo, positioned.isPresent());
-        Payload request = EffectsCodec.encode(done, command);
-        for (Outcome<Payload> outcome = send(ClientRequest.Kind.ACKNOWLEDGE, request);
-                !(outcome instanceof Outcome.Done<Payload>);
-                outcome = send(ClientRequest.Kind.ACKNOWLEDGE, request)) {
+        while (true) {
+            Outcome<Payload> outcome = DeliveryRun.outcomeOf(run.acknowledge(done, command));
+            if (outcome instanceof Outcome.Done<Payload>) break;
             checkActive();
             if (outcome instanceof Outcome.Rejected<Payload> o
                     && (o.rejection() instanceof Rejection.Failed || o.rejection().full())) {
@@ -283,24 +283,12 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                                 + o.rejection().reason();
                 pause(why, null, () -> !isWaiting(upTo));
             } else {
-                TimeUnit.MILLISECONDS.sleep(Backoff.after(1).toMillis());
+                TimeUnit.MILLISECONDS.sleep(Backoff.DEFAULT.firstMillis());
             }
         }
         acknowledged = upTo;
         positioned.ifPresent(writes -> writes.acknowledged(upTo));
         succeeded();
-    }
-
-    private Outcome<Payload> send(ClientRequest.Kind kind, Payload request)
-            throws InterruptedException {
-        try {
-            return requester
-                    .requestRaw(kind, request, ACKNOWLEDGE_TIMEOUT)
-                    .toCompletableFuture()
-                    .get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a request never completes exceptionally", e);
-        }
     }
 
     private void checkActive() throws InterruptedException {
@@ -319,20 +307,17 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
 
     /** Waits for an operator, or for the next check: the database may have been put right. */
     private void stop(PositionCheck.Mismatch mismatch) throws InterruptedException {
-        // A replaced leader would report its successor's position. A read tells it that it was.
-        send(ClientRequest.Kind.MEMBERS, Payload.EMPTY);
+        DeliveryRun.outcomeOf(run.confirmEpoch());
         checkActive();
         positionChecked = false;
         positioned.orElseThrow().refused(mismatch.found);
-        String why =
-                mismatch.getMessage()
-                        + ". To continue with the read model as it is, run: ringfence outbox accept"
-                        + " "
-                        + outbox.name();
-        failures++;
-        LOG.error("the outbox {} of group {} has stopped: {}", outbox.name(), shared.group(), why);
-        effects.stopped(outbox.name(), failures, why, mismatch.kind);
-        effects.await(() -> effects.isAccepted(outbox.name()), Backoff.after(failures));
+        String why = mismatch.getMessage() + ". To continue with the read model as it is";
+        run.stop(outbox.name(), ++failures, why, mismatch.kind);
+        effects.await(() -> effects.isAccepted(outbox.name()), backoff());
+    }
+
+    private Duration backoff() {
+        return Duration.ofMillis(Backoff.DEFAULT.millisAfter(failures));
     }
 
     /** Logs the failure and backs off. {@code thrown} may be null, to omit the stack trace. */
@@ -340,7 +325,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
             throws InterruptedException {
         failures++;
         effects.failed(outbox.name(), failures, why);
-        Duration pause = Backoff.after(failures);
+        Duration pause = backoff();
         LOG.warn(
                 "the outbox {} of group {} is held up, and is tried again in {} ms: {}",
                 outbox.name(),

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -65,6 +66,7 @@ final class LocalReplicas<C, R> {
     private final TableClient table;
     private final PartitionRouter<C, R> router;
     private final MessageGate gate;
+    private final Supplier<PartitionsView> view;
     private final Errands errands;
     private final ReplicaRows rows;
     private final Held[] held;
@@ -80,11 +82,13 @@ final class LocalReplicas<C, R> {
             TableClient table,
             PartitionRouter<C, R> router,
             MessageGate gate,
+            Supplier<PartitionsView> view,
             Errands errands) {
         this.host = host;
         this.table = table;
         this.router = router;
         this.gate = gate;
+        this.view = view;
         this.errands = errands;
         this.rows = new ReplicaRows(Journal.database(host.config()));
         this.held = new Held[host.count()];
@@ -196,7 +200,8 @@ final class LocalReplicas<C, R> {
         held[p] = as;
         running.put(p, replica);
         forwarders.get(p).to(replica.actor());
-        Courier courier = new Courier(p, replica, to -> router.partition(to).requester(), gate);
+        CourierTask courier =
+                new CourierTask(p, replica, to -> router.partition(to).requester(), gate, view);
         tasks.started(replica.handle(), replica.handle().whileLeading("messages", courier));
     }
 

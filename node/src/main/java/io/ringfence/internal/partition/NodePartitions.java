@@ -84,7 +84,7 @@ public final class NodePartitions<C, R> {
         this.reports = new Reports(host.system(), host.group(), role, host.here());
         this.errands = new Errands(thread);
         this.admission = new Admission(host, table, errands);
-        this.replicas = new LocalReplicas<>(host, table, router, gate, errands);
+        this.replicas = new LocalReplicas<>(host, table, router, gate, this::view, errands);
         this.duties = new LeaderDuties(host, table, presence, errands);
         this.calls = new PartitionCalls(host, this::view, this::replica);
         PlannerActor.start(host.system(), host.group(), table, presence, this::view);

@@ -33,6 +33,14 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
                 .max(Comparator.comparingLong(epoch));
     }
 
+    /** The epoch of the partition's leader; 0 without one. */
+    long epoch(int partition) {
+        return leader(partition)
+                .flatMap(node -> replica(node, partition))
+                .map(NodeReport.Replica::epoch)
+                .orElse(0L);
+    }
+
     /** The node's server for operators, without a trailing slash. */
     public Optional<String> url(String node) {
         return Optional.ofNullable(reports.get(node))

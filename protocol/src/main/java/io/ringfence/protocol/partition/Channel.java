@@ -1,5 +1,6 @@
 package io.ringfence.protocol.partition;
 
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Envelope;
@@ -19,6 +20,9 @@ import java.util.Optional;
  */
 public record Channel(int from, int to, EventId position) {
     private static final long BATCH_BYTES_MAX = 256 << 10;
+
+    /** No entry sends this many messages. */
+    private static final EventId NO_MESSAGE = new EventId(EntryId.of(1, 1), 999_999_999);
 
     /** One message, as a command for the receiver. */
     public record Letter(Payload command, Metadata metadata) {}
@@ -46,14 +50,39 @@ public record Channel(int from, int to, EventId position) {
         return batch;
     }
 
+    /** A message that follows no other, so that the receiver only reports its position. */
+    public Letter probe() {
+        return new Letter(
+                Payload.EMPTY, new Envelope(from, NO_MESSAGE, NO_MESSAGE, 0).around(Metadata.NONE));
+    }
+
     /**
      * Whether the receipt fits the messages that this partition has sent. Otherwise one of the two
-     * partitions has lost committed entries.
+     * partitions has lost committed entries. What a receiver has lost before the acknowledgement is
+     * sent again.
      */
     public boolean continuesAt(EventId receipt, PendingEffects committed) {
-        if (!receipt.isAfter(position)) return receipt.equals(position);
-        return committed.outbox(outbox()).contains(receipt)
+        return receipt.equals(position)
+                || committed.outbox(outbox()).contains(receipt)
                 || committed.written(outbox()).equals(receipt);
+    }
+
+    /** Describes a receipt at which the channel does not continue. */
+    String gap(EventId receipt, PendingEffects committed) {
+        EventId acknowledged = committed.written(outbox());
+        return (acknowledged.isAfter(receipt)
+                        ? "partition "
+                                + to
+                                + " has lost the messages after "
+                                + receipt
+                                + " and up to "
+                                + acknowledged
+                        : "partition "
+                                + to
+                                + " has taken messages up to "
+                                + receipt
+                                + ", which this partition no longer knows of")
+                + ". To continue with both partitions as they are";
     }
 
     public Channel at(EventId receipt) {

@@ -56,6 +56,11 @@ public final class GroupRecovery {
         return Optional.of("it is not a voter, and its log is not to be trusted: " + why);
     }
 
+    /** Whether the term follows a recovery or a restore. No group has that many elections. */
+    public static boolean follows(Term term) {
+        return term.value() >= SKIPPED;
+    }
+
     /** The term that the new group continues from. */
     public static Term term(ReplicaState s) {
         return Term.of(s.term().value() + SKIPPED);
