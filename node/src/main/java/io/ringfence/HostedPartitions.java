@@ -168,8 +168,8 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
 
     /**
      * Like {@link HostedGroup#deliver}, for every partition that this node leads. The handler is
-     * called on a thread for each partition. A command that it returns is decided by that
-     * partition.
+     * called on a thread for each partition. A command that it returns is decided by the partition
+     * of its key, to which it travels as a message if that is another one.
      */
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
         EventSourcedMachine.require(group.name(), group.machine(), machine);

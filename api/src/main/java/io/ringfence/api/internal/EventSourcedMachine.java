@@ -96,6 +96,14 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
                 "only a state machine that implements Partitioned can send commands");
     }
 
+    /** The partition of the command's key, unless that is this one. May throw anything. */
+    public Optional<Integer> otherPartition(Payload command) {
+        if (partition.count() == 1) return Optional.empty();
+        int owner =
+                Partition.of(key(codec.decodeCommand(command.toByteArray())), partition.count());
+        return owner == partition.number() ? Optional.empty() : Optional.of(owner);
+    }
+
     /** Returns the machine with its event type, if it wraps the given definition. */
     @SuppressWarnings("unchecked") // equal definitions have the same types
     public static <C, E, R> Optional<EventSourcedMachine<?, C, E, R>> of(

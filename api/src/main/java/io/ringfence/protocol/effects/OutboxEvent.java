@@ -51,6 +51,11 @@ public record OutboxEvent(
 
     /** What the event counts towards the limit of its outbox. */
     public long sizeBytes() {
+        return sizeBytes(event, metadata);
+    }
+
+    /** What those bytes count while they wait in an outbox. */
+    public static long sizeBytes(Payload event, Metadata metadata) {
         return (long) OVERHEAD_BYTES + event.size() + metadata.sizeBytes();
     }
 }

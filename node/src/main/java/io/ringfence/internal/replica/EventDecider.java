@@ -128,6 +128,16 @@ record EventDecider<S, C>(
     }
 
     @Override
+    public Optional<Integer> otherPartition(Payload command, int format) {
+        try {
+            return machine.in(format).otherPartition(command);
+        } catch (Throwable e) {
+            // The decision fails in the same way, and rejects the command with that error.
+            return Optional.empty();
+        }
+    }
+
+    @Override
     public Growth growth(S before, S after) {
         return StateComparison.of(before, after);
     }

@@ -191,13 +191,13 @@ final class LeaderCommands {
                         + ": upgrade the receiver's nodes");
     }
 
-    private static Optional<Rejection> backPressure(
-            LeaderStep step, SpeculativeState.Prepared prepared) {
+    private Optional<Rejection> backPressure(LeaderStep step, SpeculativeState.Prepared prepared) {
         if (!hasEffects(prepared.entry())) return Optional.empty();
         EntryEffects effects = ((Content.Decided) prepared.entry().content()).effects();
+        boolean waits = rules.waitsForReceivers(effects.acknowledged().isPresent());
         return deciding(step.replication())
                 .orElseThrow()
-                .messageRefusal(effects)
+                .messageRefusal(effects, waits)
                 .map(why -> overloaded(step, why));
     }
 

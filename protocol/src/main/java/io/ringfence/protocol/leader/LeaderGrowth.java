@@ -4,6 +4,9 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
@@ -43,13 +46,48 @@ final class LeaderGrowth {
 
     Optional<String> refusal(LeaderStep step, Payload command, SpeculativeState.Prepared prepared) {
         Replication r = step.replication();
-        if (r.ahead().orElseThrow() instanceof DecidingState<?> before
-                && prepared.after() instanceof DecidingState<?> after) {
-            Optional<String> timers = before.timerRefusal(after.effects());
-            if (timers.isPresent()) return timers;
+        SpeculativeState ahead = r.ahead().orElseThrow();
+        Supplier<Growth> growth = () -> ahead.growth(command, prepared, r.log().format());
+        if (!(ahead instanceof DecidingState<?> before
+                && prepared.after() instanceof DecidingState<?> after)) {
+            return refusal(step, growth);
         }
-        return refusal(
-                step, () -> r.ahead().orElseThrow().growth(command, prepared, r.log().format()));
+        String drained = drained(prepared.entry());
+        if (Envelope.holdsCommands(drained)) {
+            long freedBytes =
+                    Envelope.isInbox(drained)
+                            ? OutboxEvent.sizeBytes(command, prepared.entry().metadata())
+                            : 0;
+            return refusal(step, () -> ofMessage(growth.get(), before, after, freedBytes));
+        }
+        Optional<String> timers = before.timerRefusal(after.effects());
+        if (timers.isPresent()) return timers;
+        return refusal(step, () -> ofCommand(growth.get(), before, drained));
+    }
+
+    /** The outbox or the inbox whose event the entry decides; empty for a client's command. */
+    private static String drained(Entry entry) {
+        return entry.content() instanceof Content.Decided decided
+                ? decided.effects().acknowledged().map(Acknowledgement::outbox).orElse("")
+                : "";
+    }
+
+    /**
+     * A message that adds more to backed-up outboxes than it frees at its sender waits like a
+     * client. The smaller ones pass, and make room for it.
+     */
+    private Growth ofMessage(
+            Growth growth, DecidingState<?> before, DecidingState<?> after, long freedBytes) {
+        long addedBytes =
+                before.machine().limits().backedUpBytes(before.effects(), after.effects());
+        if (addedBytes > freedBytes) return Growth.GROWS;
+        return rules.growthOfMessage(addedBytes > 0 ? Growth.GROWS : growth);
+    }
+
+    /** If messages have overfilled an outbox, its handler's commands are what frees the heap. */
+    private Growth ofCommand(Growth growth, DecidingState<?> before, String drained) {
+        boolean frees = before.machine().limits().isOverfilled(before.effects().outbox(drained));
+        return frees ? rules.growthOfMessage(growth) : growth;
     }
 
     /** Like {@code refusal}, but a command that its session has sent before is let through. */

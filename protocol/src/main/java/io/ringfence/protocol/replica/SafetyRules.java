@@ -440,6 +440,24 @@ public class SafetyRules {
         };
     }
 
+    /**
+     * Whether a decision waits while the messages to its receivers fill their limit. Only new work
+     * may: messages that wait for each other's room never drain (ADR 0069).
+     *
+     * @param accepted whether the decision is on a message, or on a handler's command
+     */
+    public boolean waitsForReceivers(boolean accepted) {
+        return !accepted;
+    }
+
+    /**
+     * How a full group counts the growth of a message. A message may use the heap up to the last
+     * mark, because what fills the heap may be the messages themselves.
+     */
+    public Growth growthOfMessage(Growth growth) {
+        return growth == Growth.GROWS ? Growth.UNKNOWN : growth;
+    }
+
     /** Its session executes a command once, and a rejection would claim that it never did. */
     public boolean passesAsRetry(boolean appendedBefore) {
         return appendedBefore;

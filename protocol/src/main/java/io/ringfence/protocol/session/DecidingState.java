@@ -68,6 +68,11 @@ public record DecidingState<S>(
             return Growth.UNKNOWN;
         }
 
+        /** The partition of the command's key, unless that is this one. Never throws. */
+        default Optional<Integer> otherPartition(Payload command, int format) {
+            return Optional.empty();
+        }
+
         /** Compares the sizes of two states. Never throws. */
         default Growth growth(S before, S after) {
             return Growth.UNKNOWN;
@@ -142,21 +147,16 @@ public record DecidingState<S>(
     }
 
     /**
-     * Why a decision with those effects has to wait until messages were delivered. A full outbox
-     * makes a received message wait too, because parking it would change the order.
+     * Why a decision with those effects cannot send its messages yet.
+     *
+     * @param waits whether the decision waits for its receivers
      */
-    public Optional<String> messageRefusal(EntryEffects decided) {
-        String acknowledged = decided.acknowledged().map(Acknowledgement::outbox).orElse("");
-        boolean received = Envelope.holdsCommands(acknowledged);
-        Optional<String> full =
-                received
-                        ? machine.limits().outboxRefusal(effects, decided.outboxes(), "")
-                        : Optional.empty();
-        if (full.isPresent() || decided.sent().isEmpty()) return full;
+    public Optional<String> messageRefusal(EntryEffects decided, boolean waits) {
+        if (decided.sent().isEmpty()) return Optional.empty();
         if (format < EntryEffects.TRACKING_FORMAT) {
             return Optional.of("messages need data format " + EntryEffects.TRACKING_FORMAT);
         }
-        return machine.limits().messageRefusal(effects, decided.sent(), received);
+        return waits ? machine.limits().messageRefusal(effects, decided.sent()) : Optional.empty();
     }
 
     @Override
@@ -164,7 +164,9 @@ public record DecidingState<S>(
     public Growth growth(Payload command, Prepared decided, int format) {
         Content.Decided content = (Content.Decided) decided.entry().content();
         // A retry, a rejection by the state machine, or a reply alone.
-        if (content.events().isEmpty() && content.effects().scheduled().isEmpty()) {
+        if (content.events().isEmpty()
+                && content.effects().scheduled().isEmpty()
+                && content.effects().sent().isEmpty()) {
             return Growth.NONE;
         }
         Growth declared = machine.declaredGrowth(command, format);
@@ -172,9 +174,13 @@ public record DecidingState<S>(
         return growth(((DecidingState<S>) decided.after()).state(), content.effects());
     }
 
-    /** Timers and events do not count against a command that deletes data. */
+    /**
+     * Timers, events and messages do not count against a command that deletes data. Any other
+     * command that sends stops at the full mark, so that the rest of the heap lets messages drain.
+     */
     private Growth growth(S after, EntryEffects decided) {
         Growth growth = machine.growth(state, after);
+        if (growth != Growth.SHRINKS && !decided.sent().isEmpty()) return Growth.GROWS;
         if (growth != Growth.NONE) return growth;
         int timers = effects.after(EntryId.ZERO, 0, List.of(), decided).timers().size();
         boolean adds = timers > effects.timers().size() || !decided.outboxes().isEmpty();
@@ -246,11 +252,12 @@ public record DecidingState<S>(
     /**
      * Turns a decision that publishes to a full outbox into a rejection.
      *
-     * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain
+     * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain.
+     *     A parked message is accepted work, and has no limit
      */
     private EncodedDecision<S> checked(EncodedDecision<S> decision, String exempt) {
         List<String> outboxes = decision.effects().outboxes();
-        if (outboxes.isEmpty()) return decision;
+        if (outboxes.isEmpty() || Envelope.holdsCommands(exempt)) return decision;
         return machine.limits()
                 .outboxRefusal(effects, outboxes, exempt)
                 .map(
@@ -291,7 +298,7 @@ public record DecidingState<S>(
         EncodedDecision<S> decision =
                 made.refusal()
                         .or(() -> timerRefusal(timer, made.effects()))
-                        .or(() -> messageRefusal(made.effects()))
+                        .or(() -> messageRefusal(made.effects(), true))
                         .or(() -> refusal.apply(growth))
                         .map(why -> EncodedDecision.refused(why, state))
                         .orElse(made);
@@ -316,14 +323,7 @@ public record DecidingState<S>(
             Optional<Payload> command,
             int version) {
         String outbox = acknowledgement.outbox();
-        EncodedDecision<S> decision =
-                new EncodedDecision<>(
-                        List.of(),
-                        Payload.EMPTY,
-                        Optional.empty(),
-                        state,
-                        List.of(),
-                        EntryEffects.NONE);
+        EncodedDecision<S> decision = withoutEvents(EntryEffects.NONE);
         Optional<OutboxEvent> event =
                 acknowledgement.kind() == Acknowledgement.Kind.DROP && command.isPresent()
                         ? effects.outbox(outbox)
@@ -342,7 +342,13 @@ public record DecidingState<S>(
                             id,
                             stampMillis,
                             new Content.Command(command.get(), Optional.empty(), metadata));
-            decision = checked(machine.decide(state, entry, version, format), outbox);
+            decision =
+                    forwarded(outbox, command.get())
+                            .orElseGet(
+                                    () ->
+                                            checked(
+                                                    machine.decide(state, entry, version, format),
+                                                    outbox));
         }
         if (decision.refusal().isPresent()) {
             return new Acknowledged.Rejected(decision.refusal().get());
@@ -358,6 +364,18 @@ public record DecidingState<S>(
                         metadata,
                         commandType(decision));
         return new Acknowledged.Accepted(appended(id, stampMillis, content, decision, sessions));
+    }
+
+    /** A handler's command with the key of another partition becomes a message. */
+    private Optional<EncodedDecision<S>> forwarded(String outbox, Payload command) {
+        if (Envelope.holdsCommands(outbox)) return Optional.empty();
+        return machine.otherPartition(command, format)
+                .map(to -> withoutEvents(EntryEffects.NONE.sending(List.of(Sent.to(to, command)))));
+    }
+
+    private EncodedDecision<S> withoutEvents(EntryEffects decided) {
+        return new EncodedDecision<>(
+                List.of(), Payload.EMPTY, Optional.empty(), state, List.of(), decided);
     }
 
     private static Entry with(Entry command, Content content) {

@@ -32,7 +32,14 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
      * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain
      */
     Optional<String> outboxRefusal(PendingEffects pending, Iterable<String> names, String exempt) {
-        int count = pending.outboxes().size();
+        int count = 0;
+        long taken = 0;
+        for (var each : pending.outboxes().entrySet()) {
+            // Messages have their own limit, or a receiver that is down would stop all publishing.
+            if (Envelope.holdsCommands(each.getKey())) continue;
+            count++;
+            taken += each.getValue().sizeBytes();
+        }
         for (String name : names) {
             if (name.equals(exempt)) continue;
             OutboxQueue outbox = pending.outbox(name);
@@ -46,10 +53,10 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
                                 + " outboxes may contain events at a time");
             }
             // A handler's command frees its own event, and may be what drains the outboxes.
-            if (exempt.isEmpty() && pending.outboxBytes() >= outboxesBytes) {
+            if (exempt.isEmpty() && taken >= outboxesBytes) {
                 return Optional.of(
                         "the outboxes are full: their undelivered events take "
-                                + pending.outboxBytes()
+                                + taken
                                 + " bytes, and the limit is "
                                 + outboxesBytes
                                 + " bytes (ringfence.heap.budget)");
@@ -75,30 +82,24 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
     }
 
     /**
-     * Why a decision may not send those commands. One receiver may take a quarter of an outbox's
-     * room. When all of that room is taken, each receiver still has a small part of its own.
-     *
-     * @param received whether the decision is on a message. It gets twice the room, so that a
-     *     request and its reply cannot block each other
+     * Why a client or a timer may not send those commands. One receiver may take a quarter of an
+     * outbox's room. When four have taken theirs, each receiver still has a small part of its own.
      */
-    Optional<String> messageRefusal(PendingEffects pending, List<Sent> sent, boolean received) {
+    Optional<String> messageRefusal(PendingEffects pending, List<Sent> sent) {
+        long quarter = outboxBytes / 4;
         long taken = 0;
         for (var each : pending.outboxes().entrySet()) {
-            if (Envelope.isToPartition(each.getKey())) taken += each.getValue().sizeBytes();
+            if (!Envelope.isToPartition(each.getKey())) continue;
+            taken += Math.min(each.getValue().sizeBytes(), quarter);
         }
-        int factor = received ? 2 : 1;
-        long limit = outboxBytes / (taken / factor < outboxBytes ? 4 : 64) * factor;
+        long limit = taken < 4 * quarter ? quarter : outboxBytes / 64;
         for (Sent each : sent) {
             OutboxQueue outbox = pending.outbox(each.outbox());
-            if (outbox.sizeBytes() < limit) continue;
-            String what =
-                    each.failure().isPresent()
-                            ? outbox.deadLetters().size() + " messages are parked"
-                            : outbox.size()
-                                    + " messages wait for partition "
-                                    + Envelope.receiverOf(each.outbox());
+            if (each.failure().isPresent() || outbox.sizeBytes() < limit) continue;
             return Optional.of(
-                    what
+                    outbox.size()
+                            + " messages wait for partition "
+                            + Envelope.receiverOf(each.outbox())
                             + ", and take "
                             + outbox.sizeBytes()
                             + " bytes. The limit is "
@@ -106,6 +107,22 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
                             + " bytes (ringfence.outbox.size, ringfence.heap.budget)");
         }
         return Optional.empty();
+    }
+
+    /** What a decision adds to the outboxes that already take a receiver's room. */
+    public long backedUpBytes(PendingEffects before, PendingEffects after) {
+        long added = 0;
+        for (var each : before.outboxes().entrySet()) {
+            long bytes = each.getValue().sizeBytes();
+            if (bytes < outboxBytes / 4) continue;
+            added += Math.max(0, after.outbox(each.getKey()).sizeBytes() - bytes);
+        }
+        return added;
+    }
+
+    /** Whether the outbox holds more than clients and timers can have put there. */
+    public boolean isOverfilled(OutboxQueue outbox) {
+        return outbox.sizeBytes() / 2 >= outboxBytes;
     }
 
     /** Why a decision may not add to those timers. */
