@@ -165,7 +165,7 @@ final class GrowthLedger {
             if (known.isPresent()
                     && known.get().id.equals(p.replica())
                     && !p.match().isBefore(r.fence())) {
-                reported = known.get().heap;
+                reported = known.get().host.heap;
             }
             if (reported == HeapLevel.ROOM || !counts(leader, p.replica())) continue;
             level = max(level, reported);

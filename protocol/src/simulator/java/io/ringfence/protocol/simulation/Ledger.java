@@ -381,6 +381,14 @@ final class Ledger {
         return Log.after(model.position(Index.of(committed.size()))).memberHistory().members(group);
     }
 
+    /** The membership after that many committed entries, and the entry that names it. */
+    NamedMembers members(Founding group, long applied) {
+        return model.position(Index.of(applied))
+                .members()
+                .filter(named -> named.at().index().isAfter(group.origin().index()))
+                .orElse(new NamedMembers(Members.of(group), EntryId.ZERO));
+    }
+
     /** Whether another incarnation of the replica has become a voter since this one joined. */
     boolean isSucceeded(ReplicaState s) {
         for (int i = committed.size(); i > 0; i--) {

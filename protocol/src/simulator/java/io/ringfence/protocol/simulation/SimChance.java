@@ -22,6 +22,15 @@ final class SimChance {
         return this;
     }
 
+    /**
+     * For another group of the same run: the features that were drawn so far, and other streams.
+     */
+    SimChance forGroup(String group) {
+        SimChance other = new SimChance(of(group).nextLong());
+        other.features.putAll(features);
+        return other;
+    }
+
     /** A new stream, which depends only on the seed and the name. */
     SplittableRandom of(String name) {
         return new SplittableRandom(new SplittableRandom(seed).nextLong() + name.hashCode())

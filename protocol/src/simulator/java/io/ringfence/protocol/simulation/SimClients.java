@@ -1,14 +1,26 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.log.Entry;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /** Completes the pending requests of a simulated node, each with exactly one outcome. */
 final class SimClients {
+    /**
+     * The outcome of a request that is known.
+     *
+     * @param applied the index of a write, or of the state that a read has seen
+     * @param entry of a write that is done
+     */
+    record Result(long applied, Optional<Entry> entry, Optional<Rejection> rejection) {}
+
+    private final Map<Long, Consumer<Result>> callers = new HashMap<>();
     private final Ledger ledger;
     private final Consumer<String> trace;
     private boolean premature;
@@ -24,6 +36,23 @@ final class SimClients {
         premature = true;
     }
 
+    /** The caller gets the result in the middle of a step, so it may only schedule something. */
+    void await(long request, Consumer<Result> caller) {
+        callers.put(request, caller);
+    }
+
+    private void respond(long request, Result result) {
+        Consumer<Result> caller = callers.remove(request);
+        if (caller != null) caller.accept(result);
+    }
+
+    void onMembers(LeaderAction.RespondMembers answer) {
+        ledger.onMembers(answer);
+        respond(
+                answer.request(),
+                new Result(answer.at().index().value(), Optional.empty(), Optional.empty()));
+    }
+
     void onAccepted(SimNode n, LeaderAction.Accept accepted) {
         if (premature) ledger.onWritten(accepted.request(), accepted.entry());
         else n.pending.put(accepted.entry().index().value(), accepted);
@@ -31,6 +60,9 @@ final class SimClients {
 
     void onRejected(LeaderAction.Reject rejected) {
         if (rejected.rejection().reason().contains("its snapshots fail")) fullLogs++;
+        respond(
+                rejected.request(),
+                new Result(0, Optional.empty(), Optional.of(rejected.rejection())));
     }
 
     /** How many requests were rejected because snapshots fail. */
@@ -51,6 +83,9 @@ final class SimClients {
             ledger.timestamps().onWritten(n, accepted.request(), entry);
             ledger.onWritten(accepted.request(), entry.id());
             ledger.sessions().onWritten(entry);
+            respond(
+                    accepted.request(),
+                    new Result(n.applied, Optional.of(entry), Optional.empty()));
         } else {
             outcome(accepted.request(), "unknown: another entry took its place");
         }
@@ -73,6 +108,7 @@ final class SimClients {
             trace.accept("  #" + r.request() + " reads the state at " + n.applied);
             ledger.timestamps().onRead(n, r.request());
             ledger.onRead(r.request(), n.applied);
+            respond(r.request(), new Result(n.applied, Optional.empty(), Optional.empty()));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.Failure;
-import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Moment;
@@ -43,8 +42,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * A simulated cluster: nodes, disks, clocks and a network, driven one operation at a time by a seed
- * or a script. It is deterministic: the same operations give the same run.
+ * One simulated group: its replicas, their disks and messages, driven one operation at a time by a
+ * seed or a script. It is deterministic: the same operations give the same run.
  */
 final class SimCluster {
     /** The real time at the start, at which all wall clocks are right. */
@@ -55,7 +54,8 @@ final class SimCluster {
 
     private final SafetyRules safety;
     private final SimSettings configured;
-    private final SimLinks links = new SimLinks();
+    private final SimHosts hosts;
+    private final SimLinks links;
     private final Ledger ledger;
     private final TimeLedger times = new TimeLedger(this);
     private final GrowthLedger growth = new GrowthLedger(this);
@@ -64,30 +64,36 @@ final class SimCluster {
     private final SimClients clients;
     private final SimFaults faults;
     private final SimQuorumCheck quorumCheck;
-    private final ReplicaRules founder;
+
     private final ReplicaRules joiner;
     private final LeaderRules rules;
-    private final Roster roster;
+
     private final SortedMap<ReplicaId, SimNode> nodes = new TreeMap<>();
     private final SortedMap<Long, String> commands = new TreeMap<>();
     private SimPlacement placement = SimPlacement.NOBODY;
     private Consumer<String> trace;
-    private long realMillis = START_MILLIS;
+    private Roster roster;
+    private ReplicaRules founder;
     private long ruleSteps;
     private long payloads;
 
     private static final Roster JOINING = Roster.joining("g");
 
     SimCluster(SafetyRules safety, int replicas, SimSettings configured) {
+        this(safety, replicas, configured, new SimHosts());
+    }
+
+    SimCluster(SafetyRules safety, int replicas, SimSettings configured, SimHosts hosts) {
+        this.hosts = hosts;
+        this.links = new SimLinks(hosts);
         this.configured = configured;
         SnapshotSettings snapshots = configured.snapshots();
         String[] names = new String[replicas];
         for (int i = 0; i < replicas; i++) names[i] = "r" + (i + 1);
-        this.roster = Roster.of("g", names);
+
         this.safety = safety;
-        Follower.Times times = configured.times();
-        this.founder = new ReplicaRules(safety, roster, times, snapshots, configured.program());
-        this.joiner = new ReplicaRules(safety, JOINING, times, snapshots, configured.program());
+        this.joiner = rulesWith(JOINING);
+        configure(Roster.of("g", names));
         this.ledger = new Ledger(snapshots);
         if (configured.effects()) ledger.decisions().useEffects();
         this.clients = new SimClients(ledger, this::traceLine);
@@ -97,11 +103,31 @@ final class SimCluster {
         this.faults = new SimFaults(this::traceLine);
         this.quorumCheck = new SimQuorumCheck(nodes.values(), ledger);
         for (int i = 1; i <= replicas + configured.joiners(); i++) {
-            SimNode node = new SimNode(ReplicaId.of("r" + i));
+            ReplicaId id = ReplicaId.of("r" + i);
+            SimNode node = new SimNode(id, hosts.host(id));
             node.joins = i > replicas;
             node.leader = LeaderState.blank(roster(node), node.id, configured.leader());
             nodes.put(node.id, node);
         }
+    }
+
+    private ReplicaRules rulesWith(Roster named) {
+        return new ReplicaRules(
+                safety, named, configured.times(), configured.snapshots(), configured.program());
+    }
+
+    /** Sets the roster of the replicas that do not join. */
+    void configure(Roster initial) {
+        roster = initial;
+        founder = rulesWith(initial);
+    }
+
+    SimSettings settings() {
+        return configured;
+    }
+
+    SimHosts hosts() {
+        return hosts;
     }
 
     /** Sends a trace of all later steps to {@code lines}; {@code null} turns tracing off. */
@@ -192,7 +218,7 @@ final class SimCluster {
     /** Restarts only the replica, from its journal. */
     void restart(SimNode n, String remark) {
         n.crash = SimNode.Crash.NONE;
-        n.volatileState = VolatileState.NONE.at(n.nowMillis).limited(n.logLimit);
+        n.volatileState = VolatileState.NONE.at(n.host.nowMillis).limited(n.logLimit);
         traceLine(ReplicaLines.replica(n.state, n.volatileState) + remark);
         recover(n);
         if (n.state.incarnation().isEmpty()) {
@@ -280,23 +306,22 @@ final class SimCluster {
 
     /** The one real time, on the scale of the wall clocks. */
     long realMillis() {
-        return realMillis;
+        return hosts.realMillis();
     }
 
     /** False in a script that moves each node's clocks by its ticks alone. */
     boolean hasRealTime() {
-        return realMillis > START_MILLIS;
+        return realMillis() > START_MILLIS;
     }
 
     /** Real time passes, and with it the clocks of all nodes. */
     void elapse(long millis) {
-        for (SimNode n : nodes.values()) n.advanceClocks(realMillis, realMillis + millis);
-        realMillis += millis;
+        hosts.elapse(millis);
     }
 
     /** As in the actors: before a message, the rules get the time if theirs is one tick old. */
     private boolean isStale(SimNode n, long knownMillis) {
-        return hasRealTime() && n.nowMillis - knownMillis >= configured.tickMillis();
+        return hasRealTime() && n.host.nowMillis - knownMillis >= configured.tickMillis();
     }
 
     private List<Message> withTickIfStale(SimNode n, List<Message> input) {
@@ -307,7 +332,7 @@ final class SimCluster {
         }
         long chance = new SplittableRandom(known.chance()).nextLong();
         List<Message> messages = new ArrayList<>(input);
-        messages.add(0, new Local.Tick(n.nowMillis, n.wallMillis, chance));
+        messages.add(0, new Local.Tick(n.host.nowMillis, n.host.wallMillis, chance));
         return messages;
     }
 
@@ -315,19 +340,19 @@ final class SimCluster {
     private LeaderState atPresent(SimNode n, List<Message> messages) {
         boolean blank = n.leader.clock().nowMillis() == 0;
         if (!hasRealTime() || blank || messages.get(0) instanceof Local.Tick) return n.leader;
-        return LeaderRules.at(n.leader, new Moment(n.nowMillis, n.wallMillis));
+        return LeaderRules.at(n.leader, new Moment(n.host.nowMillis, n.host.wallMillis));
     }
 
     /** Without real time the nodes' clocks are unrelated, so responses have no readings. */
     private Response withClocks(SimNode n, Response response) {
         if (!hasRealTime()) return response;
         times.onRead(n);
-        return n.clock.addTo(response, new Moment(n.nowMillis, n.wallMillis));
+        return n.clock.addTo(response, new Moment(n.host.nowMillis, n.host.wallMillis));
     }
 
     private static Response withHeap(SimNode n, Response response) {
         return response instanceof Response.Appended appended
-                ? appended.with(new HeapReading(n.heap, 0, 0, 0))
+                ? appended.with(new HeapReading(n.host.heap, 0, 0, 0))
                 : response;
     }
 
@@ -343,12 +368,12 @@ final class SimCluster {
 
     /** The node's clocks move by that much, beyond real time, and then its actors get a tick. */
     void tick(SimNode n, long millis, long wallJumpMillis, long chance) {
-        n.nowMillis += millis;
-        n.wallMillis = Math.max(0, n.wallMillis + millis + wallJumpMillis);
+        n.host.nowMillis += millis;
+        n.host.wallMillis = Math.max(0, n.host.wallMillis + millis + wallJumpMillis);
         if (!n.up) return;
         n.volatileState = n.volatileState.skipping(configured.skipping(chance)).limited(n.logLimit);
-        Local.Tick tick = new Local.Tick(n.nowMillis, n.wallMillis, chance);
-        if (!n.hangs) {
+        Local.Tick tick = new Local.Tick(n.host.nowMillis, n.host.wallMillis, chance);
+        if (!n.host.hangs) {
             relieve(n);
             ReplicaDecision decision = rules(n).on(n.state, n.volatileState, tick);
             for (Action action : decision.actions()) perform(n, n.id, null, action);
@@ -422,7 +447,7 @@ final class SimCluster {
     private void atReplica(SimNode n, ReplicaId sender, Message m) {
         ruleSteps++;
         if (isStale(n, n.volatileState.nowMillis())) {
-            n.volatileState = rules(n).at(n.volatileState, n.nowMillis);
+            n.volatileState = rules(n).at(n.volatileState, n.host.nowMillis);
         }
         if (n.altered) ledger.divergence().onAltered(n);
         ReplicaState before = n.state;
@@ -441,7 +466,7 @@ final class SimCluster {
         }
         ledger.onDecision(before, decision);
         for (Event event : decision.events()) write(n, event);
-        n.clock = n.clock.after(decision.events(), n.nowMillis);
+        n.clock = n.clock.after(decision.events(), n.host.nowMillis);
         for (Action action : decision.actions()) perform(n, sender, m, action);
         TransferLedger.onReceived(n, m);
         if (trace != null) traceLine(ReplicaLines.replica(n.state, n.volatileState));
@@ -577,7 +602,7 @@ final class SimCluster {
             n.reads.add(new SimNode.WaitingRead(a.request(), a.at()));
             clients.answerReads(n);
         } else if (action instanceof LeaderAction.RespondMembers a) {
-            ledger.onMembers(a);
+            clients.onMembers(a);
         } else if (action instanceof LeaderAction.RespondUnknown a) {
             ledger.onOutcome(a.request(), "unknown: " + a.reason());
         } else if (action instanceof LeaderAction.Abandon a) {

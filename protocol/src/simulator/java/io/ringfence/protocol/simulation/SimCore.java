@@ -95,7 +95,8 @@ final class SimCore {
         return shuffled;
     }
 
-    private void doom(SimNode n) {
+    /** Gives the node one more fault. */
+    void doom(SimNode n) {
         Fate fate = Fate.values()[chance.nextInt(Fate.values().length)];
         fates.add(n + " " + fate);
         switch (fate) {

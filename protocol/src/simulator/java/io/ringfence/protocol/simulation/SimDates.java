@@ -86,7 +86,7 @@ final class SimDates implements SimFeature {
     private void setWrong() {
         if (minority.isEmpty()) return;
         SimNode n = minority.get(chance.nextInt(minority.size()));
-        long offMillis = n.wallMillis - run.world().realMillis();
+        long offMillis = n.host.wallMillis - run.world().realMillis();
         boolean corrects = stepsBack && offMillis != 0 && chance.nextBoolean();
         run.stepWallClock(n, corrects ? -offMillis : stepMillis());
         run.count(corrects ? "clocks corrected" : "clocks set wrong");

@@ -25,6 +25,14 @@ import java.util.Optional;
 final class SimDecisions {
     private static final String MADE = "a decision is made on what is committed before it";
 
+    /** A state machine with a model of its own, which follows the committed log. */
+    interface Machine extends SimGrowth.Decider {
+        void commit(Entry entry);
+
+        /** Discards the entries after {@code index}, from which the group was recovered. */
+        void cutAfter(int index);
+    }
+
     /** The speculative state that a leader offers to its local state machine, as of an entry. */
     private record Offered(EntryId at, SpeculativeState state) {}
 
@@ -54,6 +62,10 @@ final class SimDecisions {
         decider = new SimEffects.Machine();
     }
 
+    void use(Machine machine) {
+        decider = machine;
+    }
+
     SimEffects effects() {
         return effects;
     }
@@ -76,6 +88,7 @@ final class SimDecisions {
         states.subList(index, states.size()).clear();
         formats.subList(index, formats.size()).clear();
         effects.cutAfter(index);
+        if (decider instanceof Machine machine) machine.cutAfter(index);
     }
 
     void commit(Entry entry) {
@@ -83,6 +96,7 @@ final class SimDecisions {
         ids.add(entry.id());
         states.add(after(before, entry));
         effects.commit(entry);
+        if (decider instanceof Machine machine) machine.commit(entry);
         formats.add(
                 entry.content() instanceof Content.VersionRaised c
                         ? c.format()
@@ -110,8 +124,12 @@ final class SimDecisions {
         return c.refusal().isPresent() ? before : entry.id();
     }
 
+    EntryId stateAfter(long applied) {
+        return applied == 0 ? EntryId.ZERO : states.get((int) applied - 1);
+    }
+
     private SpeculativeState at(long applied) {
-        EntryId state = applied == 0 ? EntryId.ZERO : states.get((int) applied - 1);
+        EntryId state = stateAfter(applied);
         Sessions open = sessions.after(applied);
         return new DecidingState<>(
                 decider,

@@ -61,7 +61,7 @@ final class SimDisaster implements SimFeature {
         for (SimNode n : nodes) if (n != chosen) run.erase(n);
         for (SimNode n : nodes) n.shelved = null;
         for (SimNode n : nodes) if (n.joins && founders.contains(n.id)) run.found(n);
-        if (chosen.full) run.free(chosen);
+        if (chosen.host.full) run.free(chosen);
         run.recorded("found-anew", chosen);
         world.makeRecoverySource(chosen);
         if (run.draws().has("outages", 30)) run.elapse(SimDates.longMillis(chance));

@@ -21,12 +21,14 @@ import java.util.TreeSet;
 
 /** Decides which simulated disks may be lost, and which can be a recovery source. */
 final class SimDisks {
+    private final SimTurns turns;
     private final SimCluster world;
     private final List<SimNode> nodes;
 
-    SimDisks(SimCluster world, List<SimNode> nodes) {
-        this.world = world;
-        this.nodes = nodes;
+    SimDisks(SimTurns turns) {
+        this.turns = turns;
+        this.world = turns.world();
+        this.nodes = turns.nodes();
     }
 
     /** The nodes that an operator could choose as the recovery source. */
@@ -41,11 +43,20 @@ final class SimDisks {
     }
 
     /**
-     * Whether the group tolerates losing this disk: the remaining voters must form a quorum.
+     * Whether all groups tolerate losing this disk: the remaining voters must form a quorum.
      *
      * @param wipedBefore whether a disk was already lost before bootstrap
      */
     boolean mayLose(SimNode n, boolean wipedBefore) {
+        for (SimTurns group : turns.groups()) {
+            SimNode replica = group.beside(n);
+            if (group != turns && replica.journal.isEmpty()) continue;
+            if (!new SimDisks(group).mayLoseReplica(replica, wipedBefore)) return false;
+        }
+        return true;
+    }
+
+    private boolean mayLoseReplica(SimNode n, boolean wipedBefore) {
         if (world.ledger().isFounded()) return mayLoseAll(List.of(n));
         if (wipedBefore || hasJoiners()) return false;
         return nodes.stream().noneMatch(o -> o != n && o.starts > 1 && o.journal.isEmpty());

@@ -61,7 +61,7 @@ final class SimDivergence implements SimFeature {
     }
 
     private void strikeBystander(SimNode n) {
-        if (chance.nextInt(3) == 0 && run.disks().mayLoseAll(List.of(n))) {
+        if (chance.nextInt(3) == 0 && run.disks().mayLose(n, true)) {
             run.crash(n);
             run.erase(n);
             if (run.settings().joiners() > 0) run.join(n);

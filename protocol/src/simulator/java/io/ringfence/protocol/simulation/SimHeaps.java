@@ -31,7 +31,7 @@ final class SimHeaps implements SimFeature {
 
     @Override
     public void heal(List<SimNode> nodes) {
-        for (SimNode n : nodes) if (n.heap != HeapLevel.ROOM) run.heap(n, HeapLevel.ROOM);
+        for (SimNode n : nodes) if (n.host.heap != HeapLevel.ROOM) run.heap(n, HeapLevel.ROOM);
     }
 
     /** One voter is full under two leaders in turn, and then has room again. */

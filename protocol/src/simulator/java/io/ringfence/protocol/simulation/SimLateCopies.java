@@ -36,7 +36,7 @@ final class SimLateCopies implements SimFeature {
         int position = chance.nextInt(world.links().kept().size());
         SimCluster.Packet old = world.links().kept().get(position);
         SimNode to = world.node(old.to());
-        if (!run.runs(to) || to.hangs) return;
+        if (!run.runs(to) || to.host.hangs) return;
         run.recorded("recall #" + position);
         world.deliver(old);
     }

@@ -8,15 +8,19 @@ import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.simulation.SimCluster.Packet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The links between simulated nodes: the messages in flight, and the links that are cut. */
 final class SimLinks {
     private final List<Packet> inFlight = new ArrayList<>();
     private final List<Packet> kept = new ArrayList<>();
-    private final TreeSet<String> cuts = new TreeSet<>();
+    private final Set<String> cuts;
     private Consumer<Packet> sent = packet -> {};
+
+    SimLinks(SimHosts hosts) {
+        this.cuts = hosts.cuts();
+    }
 
     List<Packet> inFlight() {
         return inFlight;

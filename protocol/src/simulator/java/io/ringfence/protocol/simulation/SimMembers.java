@@ -18,6 +18,7 @@ final class SimMembers implements SimFeature {
     private final Simulation run;
     private final SplittableRandom chance;
     private final List<SimNode> nodes;
+    private final boolean active;
     private final int stepsPerChange;
     private Optional<MemberChange> last = Optional.empty();
 
@@ -25,12 +26,13 @@ final class SimMembers implements SimFeature {
         this.run = run;
         this.chance = run.draws().of("members");
         this.nodes = run.nodes();
+        this.active = run.draws().has("membership changes", 100) && run.settings().joiners() > 0;
         this.stepsPerChange = chance.nextInt(4) == 0 ? 6 : 30;
     }
 
     @Override
     public void onFaultyStep() {
-        if (run.settings().joiners() == 0 || chance.nextInt(stepsPerChange) != 0) return;
+        if (!active || chance.nextInt(stepsPerChange) != 0) return;
         for (SimNode n : nodes) {
             if (!n.serves() || !run.runs(n) || !run.process(n).takesRequests()) continue;
             run.change(n, next(n.leader.replication().orElseThrow().membership().members()));

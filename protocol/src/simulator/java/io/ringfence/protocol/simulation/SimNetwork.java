@@ -55,8 +55,9 @@ final class SimNetwork {
         world.links().observeSent(sent::add);
     }
 
+    /** For the messages of all groups. */
     void set(Weather now) {
-        weather = now;
+        for (SimTurns group : turns.groups()) group.network().weather = now;
     }
 
     /** Passes on the position of each message that is about to be delivered. */
@@ -75,6 +76,19 @@ final class SimNetwork {
 
     private boolean happens(int percent) {
         return percent > 0 && chance.nextInt(100) < percent;
+    }
+
+    /** Carries a client's request or response to the replica of this group on {@code to}. */
+    void carry(SimNode from, SimNode to, Runnable arrival) {
+        boolean local = from.id.equals(to.id);
+        if (!local && (world.links().isCut(from.id, to.id) || happens(weather.lostPercent())))
+            return;
+        long now = turns.time().millis();
+        long due = now + (local ? 0 : latencyMillis());
+        if (happens(weather.latePercent())) due += lateMillis();
+        else due = arrivals.merge(new Link(from, to, true), due, Math::max);
+        turns.at(to, due - now, arrival);
+        if (happens(weather.repeatedPercent())) turns.at(to, due - now + lateMillis(), arrival);
     }
 
     /** Schedules the arrival of the messages that were sent since the last call. */
@@ -143,7 +157,7 @@ final class SimNetwork {
         }
         if (!to.up || world.links().isCut(p) || !turns.areMembers(world.node(p.from()), to)) {
             turns.lose(position);
-        } else if (turns.isPaused(to) || (to.hangs && !p.toLeader())) {
+        } else if (turns.isPaused(to) || (to.host.hangs && !p.toLeader())) {
             hold(to, position);
         } else if (writing > 0) {
             turns.in(writing, () -> arrive(p));

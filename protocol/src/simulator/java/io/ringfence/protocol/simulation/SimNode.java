@@ -8,7 +8,6 @@ import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.LogLimit;
-import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.replica.Checkpoints;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaClock;
@@ -17,10 +16,11 @@ import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** One simulated process: a replica with its disk, perhaps a leader, a clock, a state machine. */
+/** What a simulated node has of one group: a replica, its disk, a state machine, maybe a leader. */
 final class SimNode {
     /** When the process crashes, relative to its next write. */
     enum Crash {
@@ -37,6 +37,7 @@ final class SimNode {
     record WaitingRead(long request, Index at) {}
 
     final ReplicaId id;
+    final SimHost host;
 
     /** The disk, which survives a crash. */
     final List<Event> journal = new ArrayList<>();
@@ -59,21 +60,13 @@ final class SimNode {
     /** The process was started to join an existing group, and never bootstraps one. */
     boolean joins;
 
+    /** The nodes of a partition's row. Empty in a group that may have a replica on any node. */
+    Set<ReplicaId> placed = Set.of();
+
     boolean leading;
     LeaderState leader;
     final SortedMap<Long, LeaderAction.Accept> pending = new TreeMap<>();
     final List<WaitingRead> reads = new ArrayList<>();
-
-    /** The monotonic clock. Like the wall clock, it runs on while the process is down or paused. */
-    long nowMillis;
-
-    long wallMillis = SimCluster.START_MILLIS;
-
-    /** How much faster than real time the monotonic clock runs. */
-    int driftPerMille;
-
-    /** The real time until which the monotonic clock stands still. */
-    long suspendedUntilMillis;
 
     long applied;
     long digest;
@@ -97,15 +90,6 @@ final class SimNode {
     /** A fault was injected, so a quarantine or a critical report is expected. */
     boolean damaged;
 
-    /** What the node reports of its heap, also after a restart. */
-    HeapLevel heap = HeapLevel.ROOM;
-
-    /** The disk still accepts votes, but no entries. */
-    boolean full;
-
-    /** The database hangs, so the replica neither receives nor sends messages. */
-    boolean hangs;
-
     /** The snapshot could not be restored, so the replica applies nothing. */
     boolean lost;
 
@@ -123,24 +107,10 @@ final class SimNode {
 
     int starts;
 
-    SimNode(ReplicaId id) {
+    SimNode(ReplicaId id, SimHost host) {
         this.id = id;
+        this.host = host;
         this.state = ReplicaState.blank(id);
-    }
-
-    /** Real time has advanced from {@code fromMillis} to {@code toMillis}. */
-    void advanceClocks(long fromMillis, long toMillis) {
-        wallMillis += toMillis - fromMillis;
-        long since = Math.max(fromMillis, suspendedUntilMillis);
-        if (since < toMillis) nowMillis += drifted(toMillis) - drifted(since);
-    }
-
-    void stepWallClock(long millis) {
-        wallMillis = Math.max(0, wallMillis + millis);
-    }
-
-    private long drifted(long realMillis) {
-        return realMillis * (1_000 + driftPerMille) / 1_000;
     }
 
     /** The state that replaying the journal gives. */
@@ -155,7 +125,7 @@ final class SimNode {
     }
 
     boolean lacksRoomFor(List<Event> events) {
-        return full && events.stream().anyMatch(Event.EntriesAppended.class::isInstance);
+        return host.full && events.stream().anyMatch(Event.EntriesAppended.class::isInstance);
     }
 
     /** Resets the state machine to its initial state. */

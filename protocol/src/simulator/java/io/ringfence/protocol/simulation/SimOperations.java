@@ -50,27 +50,27 @@ abstract class SimOperations {
 
     final void hang(SimNode n) {
         recorded("hang", n);
-        n.hangs = true;
+        n.host.hangs = true;
     }
 
     void unhang(SimNode n) {
         recorded("unhang", n);
-        n.hangs = false;
+        n.host.hangs = false;
     }
 
     final void fill(SimNode n) {
         recorded("fill", n);
-        n.full = true;
+        n.host.full = true;
     }
 
     final void free(SimNode n) {
         recorded("free", n);
-        n.full = false;
+        n.host.full = false;
     }
 
     final void heap(SimNode n, HeapLevel level) {
         recorded("heap", n, level.number());
-        n.heap = level;
+        n.host.heap = level;
     }
 
     /** From the node's next start or tick. */
@@ -157,18 +157,18 @@ abstract class SimOperations {
 
     final void drift(SimNode n, int perMille) {
         recorded("drift", n, perMille);
-        n.driftPerMille = perMille;
+        n.host.driftPerMille = perMille;
     }
 
     final void stepWallClock(SimNode n, long millis) {
         recorded("step-clock", n, millis);
-        n.stepWallClock(millis);
+        n.host.stepWallClock(millis);
     }
 
     /** The monotonic clock misses the next milliseconds. Pause the process for as long. */
     final void stopMonotonicClock(SimNode n, long millis) {
         recorded("suspend", n, millis);
-        n.suspendedUntilMillis = world().realMillis() + millis;
+        n.host.suspendedUntilMillis = world().realMillis() + millis;
     }
 
     final void cut(SimNode from, SimNode to) {
@@ -228,8 +228,8 @@ abstract class SimOperations {
 
     /** A lease read that arrives {@code sinceMillis} after the node's last tick. */
     static void readByLease(SimCluster world, SimNode n, long sinceMillis, long wallJumpMillis) {
-        long now = n.nowMillis + sinceMillis;
-        long wall = n.wallMillis + sinceMillis + wallJumpMillis;
+        long now = n.host.nowMillis + sinceMillis;
+        long wall = n.host.wallMillis + sinceMillis + wallJumpMillis;
         world.atLeader(n, new Local.LeaseRead(world.ledger().onInvoked(), now, wall));
     }
 
@@ -256,7 +256,7 @@ abstract class SimOperations {
         n.joins = true;
     }
 
-    final void erase(SimNode n) {
+    void erase(SimNode n) {
         recorded("wipe", n);
         world().wipe(n);
     }

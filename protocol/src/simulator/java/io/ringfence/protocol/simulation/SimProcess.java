@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The actors of one simulated process, from its start to its crash. It carries out the decisions of
+ * The actors of one simulated replica, from its start to its end. It carries out the decisions of
  * {@link ManagerRules}, and stands in for what Akka provides: the node's view of the cluster, death
  * watch, and the life of the leader's actor.
  */
@@ -65,16 +65,17 @@ final class SimProcess {
     // The manager.
 
     void decide(ManagerMessage message) {
+        Set<ReplicaId> peers = peers();
         ManagerView view =
                 new ManagerView(
-                        node.nowMillis,
+                        node.host.nowMillis,
                         turns.chance().nextLong(),
                         Optional.of(
                                 new ManagerView.Replica(
                                         node.state, node.volatileState, candidates)),
                         node.state.voters(turns.world().roster(node)),
-                        present,
-                        present,
+                        peers,
+                        peers,
                         member);
         ManagerRules.ManagerDecision decision = rules.on(manager, view, message);
         manager = decision.state();
@@ -102,7 +103,7 @@ final class SimProcess {
 
     /** As {@code ReplicaActor} reports it: before the write that precedes the answer, and after. */
     void onResponse(Response answer, boolean sent) {
-        candidates = candidates.after(answer, sent, node.nowMillis, turns.times().election());
+        candidates = candidates.after(answer, sent, node.host.nowMillis, turns.times().election());
     }
 
     /** Called after each step of the simulation. */
@@ -137,6 +138,39 @@ final class SimProcess {
         return member;
     }
 
+    /** The nodes that this one takes to be up. */
+    Set<ReplicaId> present() {
+        return present;
+    }
+
+    /** The replica starts in a process that is already running {@code other}. */
+    void adoptView(SimProcess other) {
+        member = other.member;
+        present.addAll(other.present);
+    }
+
+    /**
+     * As in {@code GroupNodes}: a partition considers only its members and the nodes of its row.
+     */
+    Set<ReplicaId> peers() {
+        if (node.placed.isEmpty()) return present;
+        Set<ReplicaId> peers = new TreeSet<>(node.placed);
+        peers.add(node.id);
+        node.state
+                .founding()
+                .ifPresent(
+                        group ->
+                                peers.addAll(
+                                        node.state.log().memberHistory().members(group).all()));
+        peers.retainAll(present);
+        return peers;
+    }
+
+    void onPeersChanged() {
+        if (leader != null) tellPresent();
+        decide(new ManagerMessage.NodeJoined());
+    }
+
     void onMember() {
         member = true;
         onJoined(node.id);
@@ -164,10 +198,11 @@ final class SimProcess {
     private void tellPresent() {
         boolean mayFoundAgain =
                 turns.settings().joiners() > 0
+                        && node.placed.isEmpty()
                         && !node.joins
                         && node.state.founding().isEmpty()
                         && turns.world().ledger().isFounded();
-        turns.present(node, mayFoundAgain ? turns.world().nodes().keySet() : present);
+        turns.present(node, mayFoundAgain ? turns.world().nodes().keySet() : peers());
     }
 
     // The leader's actor.

@@ -181,9 +181,9 @@ final class SimStorm implements SimFeature {
         for (SimNode other : nodes) run.reportReturned(n, other, 0);
         if (chance.nextInt(3) != 0) return;
         run.resume(n);
-        run.process(n).relent();
-        if (n.hangs) run.unhang(n);
-        if (n.full) run.free(n);
+        run.relent(n);
+        if (n.host.hangs) run.unhang(n);
+        if (n.host.full) run.free(n);
     }
 
     private void partition(SimNode n, boolean full) {

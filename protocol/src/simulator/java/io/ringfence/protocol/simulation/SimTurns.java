@@ -7,24 +7,32 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A simulated cluster that runs by itself in one real time. Its nodes get ticks, do their
+ * A simulated group that runs by itself in one real time. Its replicas get ticks, do their
  * background jobs, and start and stop leaders, and its messages arrive after a delay.
+ *
+ * <p>Several groups can run on the same nodes. What happens to a process, a machine or a link then
+ * happens to them all, whichever group is asked to do it. A process starts the replica of the first
+ * group, and the others wait for {@link #startReplica}.
  */
 class SimTurns extends SimOperations implements SimPlacement {
     /** The same value as in {@code ElectionTimes}. */
     private static final long TURN_MILLIS = 200;
 
-    /** A process, and its scheduling. */
+    /** The actors of a replica that runs, and their scheduling. */
     private static final class Running {
         private final SimProcess process;
         private final List<Runnable> overdue = new ArrayList<>();
-        private long pausedUntilMillis;
+
         private int ticks;
         private boolean works;
 
@@ -36,16 +44,33 @@ class SimTurns extends SimOperations implements SimPlacement {
     private final SimCluster world;
     private final SimSettings settings;
     private final SplittableRandom chance;
-    private final SimTime time = new SimTime(this::elapse);
+    private final SimTime time;
+
+    /** All groups on these nodes. They share this list, and the next set. */
+    private final List<SimTurns> groups;
+
+    /** The groups that an operation of another group has changed. */
+    private final Set<SimTurns> unsettled;
+
     private final SimNetwork network;
     private final Candidacy.Times times;
     private final List<SimNode> nodes;
     private final Map<SimNode, Running> running = new HashMap<>();
     private final Map<LeaderId, SimProcess.Leader> leaders = new HashMap<>();
 
+    private Consumer<SimNode> started = n -> {};
+
     SimTurns(SafetyRules rules, int replicas, SimSettings settings, SplittableRandom chance) {
-        this.world = new SimCluster(rules, replicas, settings);
-        this.settings = settings;
+        this(new SimCluster(rules, replicas, settings), chance, Optional.empty());
+    }
+
+    /** With {@code first}, the group runs on the nodes of that one. */
+    SimTurns(SimCluster world, SplittableRandom chance, Optional<SimTurns> first) {
+        this.world = world;
+        this.time = first.map(SimTurns::time).orElseGet(() -> new SimTime(this::elapse));
+        this.groups = first.map(SimTurns::groups).orElseGet(ArrayList::new);
+        this.unsettled = first.map(group -> group.unsettled).orElseGet(LinkedHashSet::new);
+        this.settings = world.settings();
         this.chance = chance;
         this.network = new SimNetwork(this, chance.split());
         this.nodes = List.copyOf(world.nodes().values());
@@ -55,6 +80,7 @@ class SimTurns extends SimOperations implements SimPlacement {
                 new Candidacy.Times(
                         silence, TURN_MILLIS, election, settings.leader().backoffMillis());
         world.place(this);
+        groups.add(this);
     }
 
     @Override
@@ -90,7 +116,28 @@ class SimTurns extends SimOperations implements SimPlacement {
         return times;
     }
 
-    /** The process of a node that is up. */
+    final List<SimTurns> groups() {
+        return groups;
+    }
+
+    /** What this group has on the node of {@code n}, which may belong to another group. */
+    final SimNode beside(SimNode n) {
+        return world.node(n.id);
+    }
+
+    private SimTurns first() {
+        return groups.get(0);
+    }
+
+    /** Does something to each group's part of the node. */
+    private void onNode(SimNode n, BiConsumer<SimTurns, SimNode> operation) {
+        for (SimTurns group : groups) {
+            operation.accept(group, group.beside(n));
+            if (group != this) unsettled.add(group);
+        }
+    }
+
+    /** The actors of a replica that is up. */
     final SimProcess process(SimNode n) {
         return running.get(n).process;
     }
@@ -104,7 +151,9 @@ class SimTurns extends SimOperations implements SimPlacement {
         StringBuilder text = new StringBuilder();
         for (SimNode n : nodes) {
             text.append("\n  ").append(!n.up ? "(down) " : isPaused(n) ? "(paused) " : "");
-            text.append(n.full ? "(full) " : "").append(n.hangs ? "(hangs) " : "").append(n.line());
+            text.append(n.host.full ? "(full) " : "")
+                    .append(n.host.hangs ? "(hangs) " : "")
+                    .append(n.line());
         }
         return text.toString();
     }
@@ -139,17 +188,22 @@ class SimTurns extends SimOperations implements SimPlacement {
             Running r = running.get(n);
             if (r == null) continue;
             if (!n.up) {
-                bury(n);
+                crash(n);
                 continue;
             }
             r.process.onStep();
-            if (!r.works && !n.hangs && !n.store.jobs.isEmpty()) {
+            if (!r.works && !n.host.hangs && !n.store.jobs.isEmpty()) {
                 long slowMillis = n.store.jobs.peek() instanceof SimStore.Put ? n.chunkMillis : 0;
                 workIn(n, r, network.latencyMillis() + slowMillis);
             }
         }
         network.post();
+        unsettled.remove(this);
+        while (!unsettled.isEmpty()) unsettled.iterator().next().settle();
     }
+
+    /** Called every few milliseconds while time passes for any of the groups. */
+    void onStep() {}
 
     /** Sends a notification from one process to another, which is lost if the link is cut. */
     final void signal(SimNode from, SimNode to, Consumer<SimProcess> notice) {
@@ -159,26 +213,64 @@ class SimTurns extends SimOperations implements SimPlacement {
 
     // Processes.
 
+    /** Passes on each node of the first group whose process has just started. */
+    final void observeStarts(Consumer<SimNode> nodes) {
+        started = nodes;
+    }
+
     /** Starts the node's process, which then joins the cluster. */
     @Override
     final void start(SimNode n) {
-        bury(n);
-        if (n.suspendedUntilMillis > world.realMillis()) stopMonotonicClock(n, 0);
+        if (first() != this) {
+            if (!isUp(n)) first().start(first().beside(n));
+            unsettled.add(first());
+            return;
+        }
+        crash(n);
+        if (n.host.suspendedUntilMillis > world.realMillis()) stopMonotonicClock(n, 0);
+        startReplica(n);
+        at(n, 50L + chance.nextInt(100), () -> meet(n));
+        started.accept(n);
+    }
+
+    /** Starts a replica in a process that is up. */
+    final void startReplica(SimNode n) {
         super.start(n);
         running.put(n, new Running(new SimProcess(this, n)));
+        if (first() != this) process(n).adoptView(first().process(first().beside(n)));
         tick(n);
         process(n).decide(new ManagerMessage.Check());
-        at(n, 50L + chance.nextInt(100), () -> meet(n));
+    }
+
+    /** Stops a replica, if it runs, and leaves its process up. */
+    final void stopReplica(SimNode n) {
+        if (n.up) super.crash(n);
+        running.remove(n);
+        if (n.leading) stopLeader(n);
+        network.release(n);
     }
 
     private void meet(SimNode n) {
-        process(n).onMember();
+        tell(n, SimProcess::onMember);
         for (SimNode other : nodes) {
             if (other == n || !other.up || !process(other).isMember()) continue;
             long later = chance.nextInt(20);
-            at(other, later, () -> process(other).onJoined(n.id));
-            at(n, later, () -> process(n).onJoined(other.id));
+            tell(other, later, process -> process.onJoined(n.id));
+            tell(n, later, process -> process.onJoined(other.id));
         }
+    }
+
+    /** News of the cluster reaches all replicas of the node. */
+    private void tell(SimNode n, Consumer<SimProcess> news) {
+        onNode(
+                n,
+                (group, each) -> {
+                    if (each.up) news.accept(group.process(each));
+                });
+    }
+
+    private void tell(SimNode n, long delayMillis, Consumer<SimProcess> news) {
+        first().at(first().beside(n), delayMillis, () -> first().tell(n, news));
     }
 
     /** A node can neither send nor receive until it has joined the cluster. */
@@ -189,77 +281,91 @@ class SimTurns extends SimOperations implements SimPlacement {
     /** Kills the process, if it is up, without notifying the other nodes. */
     @Override
     final void crash(SimNode n) {
-        if (n.up) super.crash(n);
-        bury(n);
+        onNode(n, SimTurns::stopReplica);
+        n.host.pausedUntilMillis = 0;
+        if (n.host.hangs) unhang(n);
     }
 
-    private void bury(SimNode n) {
-        running.remove(n);
-        if (n.leading) stopLeader(n);
-        if (n.hangs) unhang(n);
-        network.release(n);
+    /** The disk of a node whose process is down loses the replicas of all groups. */
+    @Override
+    final void erase(SimNode n) {
+        onNode(n, SimTurns::eraseReplica);
+    }
+
+    final void eraseReplica(SimNode n) {
+        super.erase(n);
     }
 
     /** After that delay, {@code to} learns that the process of {@code n} has exited. */
     final void reportLost(SimNode n, SimNode to, long delayMillis) {
-        if (n != to) at(to, delayMillis, () -> process(to).onNodeLost(n.id));
+        if (n != to) tell(to, delayMillis, process -> process.onNodeLost(n.id));
     }
 
     /** After that delay, {@code to} learns that {@code n} is up after all. */
     final void reportReturned(SimNode n, SimNode to, long delayMillis) {
-        if (n.up) at(to, delayMillis, () -> process(to).onReturned(n.id));
+        if (isUp(n)) tell(to, delayMillis, process -> process.onReturned(n.id));
     }
 
     @Override
     final void unhang(SimNode n) {
         super.unhang(n);
-        network.release(n);
+        onNode(n, (group, each) -> group.network.release(each));
     }
 
-    /** Whether the process is up, and is not paused. */
+    /** Whether the node's process is up, with or without a replica of this group. */
+    final boolean isUp(SimNode n) {
+        return first().beside(n).up;
+    }
+
+    /** Whether the replica is up, and is not paused. */
     final boolean runs(SimNode n) {
         return n.up && !isPaused(n);
     }
 
     final boolean isPaused(SimNode n) {
-        return n.up && running.get(n).pausedUntilMillis > 0;
+        return n.host.pausedUntilMillis > 0 && isUp(n);
     }
 
     /** Pauses the process, if it is up, until {@link #resume}. Its clocks run on. */
     final void pause(SimNode n) {
-        if (n.up) running.get(n).pausedUntilMillis = Long.MAX_VALUE;
+        if (isUp(n)) n.host.pausedUntilMillis = Long.MAX_VALUE;
     }
 
     /** Pauses the process for at least that long. */
     final void pause(SimNode n, long millis) {
         long until = time.millis() + millis;
-        if (!n.up || millis == 0 || until <= running.get(n).pausedUntilMillis) return;
-        Running r = running.get(n);
-        r.pausedUntilMillis = until;
+        if (!isUp(n) || millis == 0 || until <= n.host.pausedUntilMillis) return;
+        n.host.pausedUntilMillis = until;
         in(
                 millis,
                 () -> {
-                    if (running.get(n) == r && r.pausedUntilMillis == until) resume(n);
+                    if (n.host.pausedUntilMillis == until) resume(n);
                 });
     }
 
     /** Ends a pause, but not before the monotonic clock of a suspended machine runs again. */
     final void resume(SimNode n) {
         if (!isPaused(n)) return;
-        long suspended = n.suspendedUntilMillis - world.realMillis();
-        if (suspended > 0) {
-            running.get(n).pausedUntilMillis = 0;
-            pause(n, suspended);
-            return;
-        }
-        Running r = running.get(n);
-        r.pausedUntilMillis = 0;
+        n.host.pausedUntilMillis = 0;
+        long suspended = n.host.suspendedUntilMillis - world.realMillis();
+        if (suspended > 0) pause(n, suspended);
+        else onNode(n, SimTurns::catchUp);
+    }
+
+    private void catchUp(SimNode n) {
+        if (!n.up) return;
         // A process that wakes up may handle its messages before its timers, or after them.
         boolean messagesFirst = chance.nextBoolean();
         if (messagesFirst) network.release(n);
-        r.overdue.forEach(task -> at(n, 0, task));
-        r.overdue.clear();
+        List<Runnable> overdue = running.get(n).overdue;
+        overdue.forEach(task -> at(n, 0, task));
+        overdue.clear();
         network.release(n);
+    }
+
+    /** The node's leader no longer stays when it ought to yield to another. */
+    final void relent(SimNode n) {
+        if (n.up) process(n).relent();
     }
 
     /** A leader that has just started gets its first tick at once. */
@@ -270,7 +376,7 @@ class SimTurns extends SimOperations implements SimPlacement {
 
     private void tick(SimNode n) {
         long bits = chance.nextLong();
-        process(n).givesWay(new Local.Tick(n.nowMillis, n.wallMillis, bits));
+        process(n).givesWay(new Local.Tick(n.host.nowMillis, n.host.wallMillis, bits));
         tickNow(n, bits);
         tickIn(n, world.isIdle(n) ? settings.leader().heartbeatMillis() : tickMillis());
     }
@@ -288,7 +394,7 @@ class SimTurns extends SimOperations implements SimPlacement {
 
     /** The background jobs of a process that has just started begin only after that time. */
     final void delayJobs(SimNode n, long millis) {
-        workIn(n, running.get(n), millis);
+        if (n.up) workIn(n, running.get(n), millis);
     }
 
     private void workIn(SimNode n, Running r, long delayMillis) {
@@ -298,7 +404,7 @@ class SimTurns extends SimOperations implements SimPlacement {
                 delayMillis,
                 () -> {
                     r.works = false;
-                    if (!n.hangs) work(n);
+                    if (!n.host.hangs) work(n);
                 });
     }
 

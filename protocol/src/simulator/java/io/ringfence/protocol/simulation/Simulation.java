@@ -59,9 +59,17 @@ final class Simulation extends SimTurns {
     }
 
     Simulation(SafetyRules rules, SimChance draws) {
-        super(rules, voters(draws), SimSettings.drawn(draws), draws.of("scheduling"));
+        this(
+                new SimCluster(rules, voters(draws), SimSettings.drawn(draws)),
+                draws,
+                Optional.empty());
+    }
+
+    /** With {@code first}, the group runs on the nodes of that one. */
+    Simulation(SimCluster world, SimChance draws, Optional<SimTurns> first) {
+        super(world, draws.of("scheduling"), first);
         this.draws = draws;
-        this.disks = new SimDisks(world(), nodes());
+        this.disks = new SimDisks(this);
         this.core = new SimCore(this);
         this.faultySteps = draws.of("length").nextInt(FAULTY_STEPS_MIN, FAULTY_STEPS_MAX);
         this.features = FEATURES.stream().map(feature -> feature.apply(this)).toList();
@@ -74,6 +82,10 @@ final class Simulation extends SimTurns {
 
     SimChance draws() {
         return draws;
+    }
+
+    SimCore core() {
+        return core;
     }
 
     SimDisks disks() {
@@ -102,32 +114,57 @@ final class Simulation extends SimTurns {
         counts.merge(event, times, Long::sum);
     }
 
-    /** Returns how often each counted event occurred. */
+    /** Runs a group that has its nodes to itself. Returns how often each event occurred. */
     SortedMap<String, Long> run() {
         time().pass(1);
-        features.forEach(SimFeature::beforeStart);
+        beforeStart();
         nodes().forEach(this::start);
         for (int i = 0; i < faultySteps; i++) faultyStep();
         while (core.awaitsItsMoment()) faultyStep();
-        faulty = false;
-        if (features.stream().allMatch(SimFeature::afterFaults)) {
+        if (endFaults()) {
             core.check();
             heal(nodes());
             converge("progress after the heal");
-            features.forEach(SimFeature::afterHealing);
+            afterHealing();
         }
+        return end();
+    }
+
+    void beforeStart() {
+        features.forEach(SimFeature::beforeStart);
+    }
+
+    void faultyStep() {
+        pass(stepMillis());
+        for (SimFeature feature : features) {
+            feature.onFaultyStep();
+            settle();
+        }
+    }
+
+    /**
+     * No further fault strikes, and the present ones stay. False if only an operator could go on.
+     */
+    boolean endFaults() {
+        faulty = false;
+        return features.stream().allMatch(SimFeature::afterFaults);
+    }
+
+    void afterHealing() {
+        features.forEach(SimFeature::afterHealing);
+    }
+
+    SortedMap<String, Long> end() {
         nodes().forEach(this::crash);
         world().ledger().onEnd();
         SimResult.count(this);
         return counts;
     }
 
-    private void faultyStep() {
-        pass(stepMillis());
-        for (SimFeature feature : features) {
-            feature.onFaultyStep();
-            settle();
-        }
+    @Override
+    void onStep() {
+        for (SimFeature feature : features) feature.onStep();
+        settle();
     }
 
     /** Lets real time pass, with the steps of all features. */
@@ -144,8 +181,7 @@ final class Simulation extends SimTurns {
             time().pass(Math.max(0, Math.min(end, nextStepMillis) - time().millis()));
             if (time().millis() < nextStepMillis) continue;
             nextStepMillis = time().millis() + stepMillis();
-            for (SimFeature feature : features) feature.onStep();
-            settle();
+            groups().forEach(SimTurns::onStep);
         }
         return true;
     }
@@ -167,11 +203,11 @@ final class Simulation extends SimTurns {
         for (SimFeature feature : features) feature.heal(healed);
         for (SimNode n : healed) {
             if (n.crash != SimNode.Crash.NONE) arm(n, SimNode.Crash.NONE);
-            if (n.full) free(n);
-            if (n.hangs) unhang(n);
+            if (n.host.full) free(n);
+            if (n.host.hangs) unhang(n);
             if (!n.up) start(n);
             resume(n);
-            process(n).relent();
+            relent(n);
         }
         for (SimNode from : healed) {
             for (SimNode to : healed) {
@@ -191,7 +227,7 @@ final class Simulation extends SimTurns {
     long servingMillis() {
         // A snapshot is offered after two more intervals, if a voter never reports on it. A leader
         // whose majority includes a full disk hands over after as long.
-        boolean slow = settings().takesSnapshots() || nodes().stream().anyMatch(n -> n.full);
+        boolean slow = settings().takesSnapshots() || nodes().stream().anyMatch(n -> n.host.full);
         int intervals = slow ? 3 : 1;
         return intervals * settings().leader().checkQuorumMillis() + 8_000;
     }

@@ -82,7 +82,7 @@ final class TimeLedger {
 
     /** Called whenever a node reads its clocks. */
     void onRead(SimNode n) {
-        everAheadMillis.merge(n.id, n.wallMillis - world.realMillis(), Math::max);
+        everAheadMillis.merge(n.id, n.host.wallMillis - world.realMillis(), Math::max);
     }
 
     /** Called after each step of a leader. */
@@ -114,7 +114,7 @@ final class TimeLedger {
         long ahead = r.membership().members().quorum().reached(everAheadMillis).orElse(0L);
         majorityAheadMillis = Math.max(majorityAheadMillis, ahead);
         for (SimNode n : world.nodes().values()) {
-            driftPerMille = Math.max(driftPerMille, n.driftPerMille + 1L);
+            driftPerMille = Math.max(driftPerMille, n.host.driftPerMille + 1L);
         }
     }
 
@@ -175,7 +175,7 @@ final class TimeLedger {
                                     Math.min(last.wallMillis(), last.realMillis()) >= earliest;
                             if (prompt && last.by().equals(n.leader.id())) right.add(replica);
                         });
-        if (n.wallMillis >= earliest) right.add(n.id);
+        if (n.host.wallMillis >= earliest) right.add(n.id);
         else right.remove(n.id);
         Quorum quorum = n.leader.replication().orElseThrow().membership().members().quorum();
         return quorum.isMetBy(right);

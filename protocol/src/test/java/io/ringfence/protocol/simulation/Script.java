@@ -124,17 +124,17 @@ final class Script {
             case "restart" -> world.restart(node(w[1]), " (restarted)");
             case "stumble" -> nodes(w[1]).forEach(world::failJournal);
             case "poison" -> world.localReplicaFails(node(w[1]), new Failure.Permanent("broken"));
-            case "fill" -> nodes(w[1]).forEach(n -> n.full = true);
-            case "heap" -> node(w[1]).heap = HeapLevel.of(Integer.parseInt(w[2]));
+            case "fill" -> nodes(w[1]).forEach(n -> n.host.full = true);
+            case "heap" -> node(w[1]).host.heap = HeapLevel.of(Integer.parseInt(w[2]));
             case "limit-log" ->
                     nodes(w[1])
                             .forEach(n -> n.logLimit = new LogLimit(Long.parseLong(w[2]), false));
             case "hide-log-limit" -> node(w[1]).hidesLogLimit = true;
             case "break-snapshots" -> nodes(w[1]).forEach(n -> n.snapshotsFail = true);
             case "mend-snapshots" -> nodes(w[1]).forEach(n -> n.snapshotsFail = false);
-            case "hang" -> node(w[1]).hangs = true;
-            case "unhang" -> node(w[1]).hangs = false;
-            case "free" -> nodes(w[1]).forEach(n -> n.full = false);
+            case "hang" -> node(w[1]).host.hangs = true;
+            case "unhang" -> node(w[1]).host.hangs = false;
+            case "free" -> nodes(w[1]).forEach(n -> n.host.full = false);
             case "arm" -> node(w[1]).crash = crash(w[2]);
             case "alter" -> world.faults().alter(node(w[1]));
             case "miscount" -> node(w[1]).faultyApply = true;
@@ -165,10 +165,12 @@ final class Script {
             case "cut" -> cut(w[1]);
             case "heal" -> heal(w);
             case "elapse" -> world.elapse(Long.parseLong(w[1]));
-            case "drift" -> node(w[1]).driftPerMille = Integer.parseInt(w[2]);
-            case "step-clock" -> nodes(w[1]).forEach(n -> n.stepWallClock(Long.parseLong(w[2])));
+            case "drift" -> node(w[1]).host.driftPerMille = Integer.parseInt(w[2]);
+            case "step-clock" ->
+                    nodes(w[1]).forEach(n -> n.host.stepWallClock(Long.parseLong(w[2])));
             case "suspend" ->
-                    node(w[1]).suspendedUntilMillis = world.realMillis() + Long.parseLong(w[2]);
+                    node(w[1]).host.suspendedUntilMillis =
+                            world.realMillis() + Long.parseLong(w[2]);
             case "propose" -> propose(w);
             case "propose-in-session" -> world.proposeInSession(node(w[1]));
             case "mark" -> world.mark(node(w[1]));
