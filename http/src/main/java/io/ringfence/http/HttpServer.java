@@ -6,6 +6,7 @@ import io.ringfence.api.internal.Partition;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.routes.GroupRoutes;
+import io.ringfence.http.internal.routes.InspectorRoutes;
 import io.ringfence.http.internal.routes.PartitionRoutes;
 import io.ringfence.http.internal.routes.PartitionSite;
 import io.ringfence.http.internal.server.Access;
@@ -160,6 +161,8 @@ public final class HttpServer implements AutoCloseable {
                     .ifPresent(
                             hosted -> {
                                 new PartitionRoutes(settings, group.name(), hosted).addTo(routes);
+                                new InspectorRoutes(settings, group.name(), each, hosted)
+                                        .addTo(routes);
                                 Function<OperatedGroup<?, ?>, Routes> assembling =
                                         partition ->
                                                 GroupRoutes.forOperators(

@@ -35,6 +35,12 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
         return name.startsWith(FROM);
     }
 
+    /** Empty unless the name is a result of {@link #inboxFrom}. */
+    public static Optional<Integer> senderOf(String inbox) {
+        if (!isInbox(inbox)) return Optional.empty();
+        return Optional.of(Integer.parseInt(inbox.substring(FROM.length())));
+    }
+
     public static boolean isToPartition(String outbox) {
         return outbox.startsWith(TO);
     }

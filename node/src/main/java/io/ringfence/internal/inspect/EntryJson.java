@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 
 /** Shows entries and the events of outboxes, with the state machine's values decoded. */
 record EntryJson(StateMachine<?, ?, ?> machine) {
+    private static final int RECEIPT_BYTES_MAX = 64;
+
     /** {@code format} is the active data format. */
     Page.Item of(Entry entry, int format) {
         ObjectNode json =
@@ -54,7 +56,7 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                                 return command;
                             }));
             encoded = List.of(c.payload());
-        } else if (entry.content() instanceof Content.Decided c) {
+        } else if (entry.content() instanceof Content.Decided c && !isReceipt(c)) {
             json.put("kind", kind(c.effects()));
             if (!c.commandType().isEmpty()) json.put("commandType", c.commandType());
             if (c.reply().size() > 0 && !isMessage(c.effects())) {
@@ -63,17 +65,37 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
             c.refusal().ifPresent(why -> json.put("rejection", why));
             addEvents(json.putArray("events"), c.events(), format, values);
             addEffects(json, c.effects());
+            c.effects().acknowledged().ifPresent(a -> addSender(json, a));
             for (Sent each : c.effects().sent()) {
                 if (values.isFull()) break;
                 ObjectNode sent = json.withArray("sent").addObject().put("outbox", each.outbox());
+                if (Envelope.isToPartition(each.outbox())) {
+                    sent.put("to", Envelope.receiverOf(each.outbox()));
+                }
                 sent.set("command", values.decoded(each.command(), codec::decodeCommand));
                 each.failure().ifPresent(cause -> json.put("rejection", cause.error()));
             }
-            encoded = Stream.concat(c.events().stream(), Stream.of(c.reply())).toList();
+            encoded =
+                    Stream.of(
+                                    c.events().stream(),
+                                    Stream.of(c.reply()),
+                                    c.effects().sent().stream().map(Sent::command))
+                            .flatMap(all -> all)
+                            .toList();
         } else {
             json.put("kind", "internal").set("content", values.text(LogLines.entry(entry)));
         }
-        return new Page.Item(with(json, entry.metadata()), encoded);
+        return new Page.Item(with(json, entry.metadata()), encoded, entry.stampMillis());
+    }
+
+    /** The entry of a repeated message decides nothing, and its reply is not the machine's. */
+    private static boolean isReceipt(Content.Decided c) {
+        return c.events().isEmpty()
+                && c.effects().isEmpty()
+                && c.session().isEmpty()
+                && c.commandType().isEmpty()
+                && c.reply().size() < RECEIPT_BYTES_MAX
+                && c.reply().utf8().matches("\\d+/\\d+\\.\\d+");
     }
 
     private static boolean isMessage(EntryEffects effects) {
@@ -103,6 +125,15 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
         return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
                 ? values.decoded(event, sourced.in(format).events()::decode)
                 : values.of(event);
+    }
+
+    private static void addSender(ObjectNode json, Acknowledgement position) {
+        Envelope.senderOf(position.outbox())
+                .ifPresent(
+                        from ->
+                                json.putObject("received")
+                                        .put("from", from)
+                                        .put("id", position.upTo().toString()));
     }
 
     private static void addEffects(ObjectNode json, EntryEffects effects) {
@@ -147,7 +178,8 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                 Envelope.holdsCommands(outbox)
                         ? new ValueJson().decoded(event.event(), machine.codec()::decodeCommand)
                         : event(event.event(), DataFormat.CURRENT, new ValueJson()));
-        return new Page.Item(with(json, event.metadata()), List.of(event.event()));
+        return new Page.Item(
+                with(json, event.metadata()), List.of(event.event()), event.stampMillis());
     }
 
     Page.Item of(String outbox, DeadLetter letter) {
@@ -156,7 +188,7 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                 .put("givenUp", time(letter.stampMillis()))
                 .put("attempts", letter.cause().attempts())
                 .put("error", letter.cause().error());
-        return item;
+        return new Page.Item(item.json(), item.encoded(), letter.stampMillis());
     }
 
     static Page.Item of(ScheduledTimer timer) {
@@ -165,7 +197,8 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                         .put("key", timer.key())
                         .put("time", time(timer.atMillis()))
                         .put("failures", timer.failures()),
-                List.of());
+                List.of(),
+                timer.atMillis());
     }
 
     private static ObjectNode with(ObjectNode json, Metadata metadata) {

@@ -2,9 +2,11 @@ package io.ringfence.internal.inspect;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.OutboxEvent;
@@ -15,16 +17,44 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Reads what the replica on this node has applied. It reads immutable values on the caller's
- * thread, so the replica never waits for it. Thread-safe.
- *
- * <p>Each method throws {@link IllegalStateException} while the replica recovers.
+ * Reads what the replica on this node has applied. It reads immutable values on a thread of its
+ * own, so the replica never waits for it. Thread-safe.
  */
 public final class Inspector {
+    public static final String OFF =
+            "the inspector is off, because it shows users' data: set ringfence.inspector = on";
+
+    private static final int WAITING_MAX = 8;
+
+    /** The partitions of a group share the permits of one inspection. */
+    private static final int PERMITS = 64;
+
+    private static final Semaphore ROOM = new Semaphore((1 + WAITING_MAX) * PERMITS);
+
+    /**
+     * One thread for the whole process, so that inspections take one core and a few pages at most.
+     */
+    private static final Executor THREAD =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    10,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    new DaemonThreads("ringfence-inspector"));
+
     private final GroupContext shared;
     private final EntryJson json;
 
@@ -33,8 +63,33 @@ public final class Inspector {
         this.json = new EntryJson(machine);
     }
 
+    /**
+     * Fails with {@link Listing.Missing}, or with {@link IllegalStateException} while the replica
+     * recovers.
+     *
+     * @throws RejectedExecutionException if too many inspections are waiting
+     */
+    public CompletionStage<ObjectNode> read(Listing listing, Page page) {
+        int permits = PERMITS / Math.max(1, page.partitions());
+        if (!ROOM.tryAcquire(permits)) {
+            throw new RejectedExecutionException("too many inspections are waiting");
+        }
+        return CompletableFuture.supplyAsync(() -> list(listing, page), THREAD)
+                .whenComplete((json, failure) -> ROOM.release(permits));
+    }
+
+    private ObjectNode list(Listing listing, Page page) {
+        return switch (listing.kind()) {
+            case ENTRIES -> entries(page);
+            case STATE -> state(listing, page);
+            case TIMERS -> timers(page);
+            case OUTBOX -> outbox(known(listing), page);
+            case DEAD_LETTERS -> deadLetters(known(listing), page);
+        };
+    }
+
     /** The applied entries that the log still holds, the newest first. {@code from} is an index. */
-    public ObjectNode entries(Page page) {
+    private ObjectNode entries(Page page) {
         PublishedState.View view = shared.published().replica().orElseThrow(Inspector::recovering);
         Log log = view.state().log();
         long oldest = log.base().index().next().value();
@@ -52,16 +107,14 @@ public final class Inspector {
     }
 
     /**
-     * The parts of one value in the state.
-     *
-     * @param path a JSON pointer (RFC 6901) of field names, keys and positions; empty for the whole
-     *     state
-     * @throws IllegalArgumentException if the state has nothing at that path
+     * The parts of one value in the state. Its path is a JSON pointer (RFC 6901) of field names,
+     * keys and positions; empty for the whole state.
      */
-    public ObjectNode state(String path, Page page) {
+    private ObjectNode state(Listing listing, Page page) {
+        String path = listing.name();
         LeaderDecisions.AppliedState applied =
                 shared.decisions().state().orElseThrow(Inspector::recovering);
-        Object value = at(applied.state(), path);
+        Object value = at(applied.state(), listing);
         Optional<Children> children = Children.of(value);
         ObjectNode result =
                 page.of(
@@ -80,15 +133,12 @@ public final class Inspector {
             item.put("path", parent + "/" + key.replace("~", "~0").replace("/", "~1"));
         }
         item.set("value", values.of(child.value()));
-        return new Page.Item(item, List.of());
+        return new Page.Item(item, List.of(), 0);
     }
 
-    private static Object at(Object state, String path) {
-        if (!path.isEmpty() && !path.startsWith("/")) {
-            throw new IllegalArgumentException("a path starts with a slash, such as /jobs/17");
-        }
+    private static Object at(Object state, Listing listing) {
         Object value = state;
-        String[] steps = path.split("/", -1);
+        String[] steps = listing.name().split("/", -1);
         for (int i = 1; i < steps.length; i++) {
             String key = steps[i].replace("~1", "/").replace("~0", "~");
             value =
@@ -102,37 +152,38 @@ public final class Inspector {
                                                                             .key(child.key())
                                                                             .equals(key))
                                                     .findFirst())
-                            .orElseThrow(
-                                    () ->
-                                            new IllegalArgumentException(
-                                                    "the state has nothing at " + path))
+                            .orElseThrow(listing::missing)
                             .value();
         }
         return value;
     }
 
     /** In the order in which they fire. */
-    public ObjectNode timers(Page page) {
+    private ObjectNode timers(Page page) {
         Collection<ScheduledTimer> timers = pending().timers();
         return page.of(timers.stream(), EntryJson::of).put("total", timers.size());
     }
 
     /** The events that wait in an outbox, the oldest first. */
-    public ObjectNode outbox(String name, Page page) {
+    private ObjectNode outbox(String name, Page page) {
         Collection<OutboxEvent> events = pending().outbox(name).events();
         return page.of(events.stream(), event -> json.of(name, event)).put("total", events.size());
     }
 
-    public ObjectNode deadLetters(String name, Page page) {
+    private ObjectNode deadLetters(String name, Page page) {
         Collection<DeadLetter> letters = pending().outbox(name).deadLetters();
         return page.of(letters.stream(), letter -> json.of(name, letter))
                 .put("total", letters.size());
     }
 
-    /** Whether the outbox has events, dead letters or a handler here. */
-    public boolean hasOutbox(String name) {
+    /** The name of an outbox that has events, dead letters or a handler here. */
+    private String known(Listing listing) {
+        if (shared.decisions().state().isEmpty()) throw recovering();
         return shared.decisions().effects().status().outboxes().stream()
-                .anyMatch(each -> each.name().equals(name));
+                .map(OutboxStatus::name)
+                .filter(listing.name()::equals)
+                .findFirst()
+                .orElseThrow(listing::missing);
     }
 
     private PendingEffects pending() {

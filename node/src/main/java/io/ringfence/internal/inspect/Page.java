@@ -19,19 +19,26 @@ import java.util.stream.Stream;
  * @param search words that an item must all contain, in any case
  * @param from the {@code next} of the previous page
  * @param limit the maximum number of items
+ * @param partitions whose pages are merged with this one, and share its bounds; 0 if it is not
+ *     merged. A page to merge has {@code places}: the position and the time of each item, and then
+ *     of the rest of the list, if there is one
  */
-public record Page(String search, OptionalLong from, int limit) {
+public record Page(String search, OptionalLong from, int limit, int partitions) {
     public static final int LIMIT_MAX = 500;
 
     private static final int SCANNED_MAX = 5_000;
     private static final long SCANNED_CHARS_MAX = 16 << 20;
     private static final int SHOWN_CHARS_MAX = 256 << 10;
 
+    /** The pages of all partitions together may take as much as this many pages. */
+    private static final int MERGED_PAGES = 4;
+
     /**
      * @param encoded the bytes of its values, which a search also covers, because the JSON may be
      *     abridged
+     * @param millis its time, by which the lists of partitions are merged
      */
-    record Item(ObjectNode json, List<Payload> encoded) {}
+    record Item(ObjectNode json, List<Payload> encoded, long millis) {}
 
     public Page {
         if (limit < 1 || limit > LIMIT_MAX) {
@@ -57,23 +64,30 @@ public record Page(String search, OptionalLong from, int limit) {
                 Stream.of(lowerCase(search).split("\\s+")).filter(word -> !word.isEmpty()).toList();
         ObjectNode page = ValueJson.JSON.objectNode();
         ArrayNode items = page.putArray("items");
+        ArrayNode places = ValueJson.JSON.arrayNode();
+        int shares = Math.max(1, partitions / MERGED_PAGES);
+        long millis = 0;
         long scanned = 0;
         long scannedChars = 0;
         long shownChars = 0;
         while (rest.hasNext()
                 && items.size() < limit
-                && shownChars < SHOWN_CHARS_MAX
-                && scanned < SCANNED_MAX
-                && scannedChars < SCANNED_CHARS_MAX) {
+                && shownChars < SHOWN_CHARS_MAX / shares
+                && scanned < SCANNED_MAX / shares
+                && scannedChars < SCANNED_CHARS_MAX / shares) {
             Item item = show.apply(rest.next());
-            scanned++;
+            long position = next.applyAsLong(scanned++);
+            millis = item.millis();
             String json = item.json().toString();
             String text = words.isEmpty() ? "" : searchable(json, item);
             scannedChars += text.length();
             if (!words.stream().allMatch(text::contains)) continue;
             items.add(item.json());
+            places.addArray().add(position).add(millis);
             shownChars += json.length();
         }
+        if (rest.hasNext()) places.addArray().add(next.applyAsLong(scanned)).add(millis);
+        if (partitions > 0) page.set("places", places);
         return rest.hasNext() ? page.put("next", next.applyAsLong(scanned)) : page.putNull("next");
     }
 

@@ -4,12 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.GroupHandle;
-import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.protocol.ReplicaId;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,9 +36,7 @@ public final class PartitionCalls {
     public record Answer(int partition, String node, Optional<JsonNode> result, String whyNot) {}
 
     private static final Map<String, Operation> OPERATIONS =
-            Map.ofEntries(
-                    // operations
-                    );
+            Map.of(PartitionsInspector.OPERATION, PartitionsInspector::serve);
 
     private final PartitionHost<?, ?> host;
     private final Supplier<PartitionsView> view;
@@ -56,12 +52,6 @@ public final class PartitionCalls {
         this.replicas = replicas;
         this.exchange =
                 new JsonExchange(host.system(), "ringfence.calls-" + host.group(), this::serve);
-    }
-
-    /** One answer for each partition, in their order. */
-    public CompletionStage<List<Answer>> callAll(
-            String operation, JsonNode parameters, Duration within) {
-        return PartitionRouter.all(host.count(), p -> call(p, operation, parameters, within));
     }
 
     /** Asks the node that leads the partition, or else another one that has a replica. */

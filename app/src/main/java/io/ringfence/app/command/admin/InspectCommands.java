@@ -8,6 +8,8 @@ import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -15,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "inspect",
         description =
-                "Shows the entries, the state, the timers and the outboxes of a running replica, as"
-                        + " one line of JSON for each item.",
+                "Shows the entries, the state, the timers and the outboxes of a running replica, or"
+                        + " of all partitions, as one line of JSON for each item.",
         synopsisSubcommandLabel = "COMMAND")
 public final class InspectCommands {
     /** Reads pages until it has enough items. */
@@ -39,9 +41,15 @@ public final class InspectCommands {
 
         @Option(
                 names = "--from",
-                paramLabel = "N",
+                paramLabel = "POSITION",
                 description = "Where to continue, as the previous call has printed it.")
-        private Long from;
+        private String from;
+
+        @Option(
+                names = "--partition",
+                paramLabel = "N",
+                description = "Show only this partition, of a group that has partitions.")
+        private String partition;
 
         /** The path below {@code /v1/inspect/}. */
         abstract String route();
@@ -49,6 +57,11 @@ public final class InspectCommands {
         @Override
         public Integer call() {
             if (limit < 1) throw new CommandFailure(Exit.USAGE, "--limit must be at least 1");
+            if (from != null && !from.matches("-?\\d+|[\\dxu.]+")) {
+                throw new CommandFailure(
+                        Exit.USAGE, "--from must be what a previous call has printed");
+            }
+            Map<String, String> unanswered = new LinkedHashMap<>();
             int shown = 0;
             JsonNode page;
             do {
@@ -56,11 +69,20 @@ public final class InspectCommands {
                 if (page.has("value")) print(page.get("value"));
                 page.path("items").forEach(this::print);
                 shown += page.path("items").size();
-                from = page.path("next").isNumber() ? page.path("next").asLong() : null;
+                for (JsonNode each : page.path("unanswered")) {
+                    unanswered.putIfAbsent(
+                            each.path("name").asText(), each.path("reason").asText());
+                }
+                from = page.path("next").asText(null);
             } while (from != null && shown < limit);
             if (from != null) console.err().println("for more, add --from " + from);
             else if (shown == 0 && !page.has("value")) console.err().println("nothing was found");
-            return Exit.OK;
+            unanswered.forEach(this::printMissing);
+            return unanswered.isEmpty() ? Exit.OK : Exit.REJECTED;
+        }
+
+        private void printMissing(String partition, String reason) {
+            console.err().println(Table.plain("the result lacks " + partition + ": " + reason));
         }
 
         private JsonNode read(int items) {
@@ -68,6 +90,8 @@ public final class InspectCommands {
                     client().request("/v1/inspect/" + route())
                             .query("search=" + NodeCalls.escaped(search))
                             .query("limit=" + items);
+            if (partition != null)
+                request = request.query("partition=" + NodeCalls.escaped(partition));
             return sendForJson(from == null ? request : request.query("from=" + from));
         }
 

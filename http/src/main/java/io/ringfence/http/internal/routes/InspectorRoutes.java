@@ -1,7 +1,9 @@
 package io.ringfence.http.internal.routes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.api.internal.DaemonThreads;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.HostedPartitions;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.PercentEncoding;
@@ -13,123 +15,143 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.internal.inspect.Inspector;
+import io.ringfence.internal.inspect.Listing;
+import io.ringfence.internal.inspect.Listing.Kind;
 import io.ringfence.internal.inspect.Page;
+import io.ringfence.internal.partition.PartitionCalls;
+import io.ringfence.internal.partition.PartitionsInspector;
 import io.ringfence.protocol.Rejection;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
- * {@code /v1/inspect}: the entries, the state, the timers and the outboxes of this node's replica.
+ * {@code /v1/inspect}: the entries, the state, the timers and the outboxes of this node's replica,
+ * or of all partitions.
  */
-record InspectorRoutes(OperatedGroup<?, ?> group) {
+public final class InspectorRoutes {
     private static final int DEFAULT_LIMIT = 50;
-    private static final int WAITING_MAX = 8;
     private static final long RETRY_MILLIS = 200;
 
-    /**
-     * One thread for the whole process, so that inspections take one core and a few pages at most.
-     */
-    private static final ThreadPoolExecutor THREAD =
-            new ThreadPoolExecutor(
-                    1,
-                    1,
-                    10,
-                    TimeUnit.SECONDS,
-                    new ArrayBlockingQueue<>(WAITING_MAX),
-                    new DaemonThreads("ringfence-inspector"));
-
-    static {
-        THREAD.allowCoreThreadTimeOut(true);
+    private interface Source {
+        /**
+         * @param own the inspector of this node's replica
+         */
+        CompletionStage<ObjectNode> read(Inspector own, Listing listing, Request request);
     }
 
-    void addTo(Routes routes) {
-        String outbox = "/v1/inspect/outboxes/" + Routes.NAME;
+    private final OperatedGroup<?, ?> group;
+    private final Source source;
+
+    InspectorRoutes(OperatedGroup<?, ?> group) {
+        this.group = group;
+        this.source =
+                (own, listing, request) ->
+                        own.read(listing, page(request, Requests.number(request, "from")));
+    }
+
+    /** The inspector must be on at this node too, because its server reveals the data. */
+    public InspectorRoutes(
+            HttpSettings settings,
+            String name,
+            OperatedGroup<?, ?> table,
+            HostedPartitions<?, ?> hosted) {
+        this.group = table;
+        this.source =
+                (own, listing, request) ->
+                        new PartitionsInspector(
+                                        name,
+                                        hosted.count(),
+                                        only(request, name, hosted.count()),
+                                        calls(hosted))
+                                .read(
+                                        listing,
+                                        page(request, OptionalLong.empty()),
+                                        request.query("from"),
+                                        Requests.timeout(request, settings));
+    }
+
+    private static Optional<Integer> only(Request request, String group, int count) {
+        return request.query("partition")
+                .map(
+                        text ->
+                                IntStream.range(0, count)
+                                        .boxed()
+                                        .filter(
+                                                p ->
+                                                        text.equals(p.toString())
+                                                                || text.equals(
+                                                                        Partition.name(group, p)))
+                                        .findFirst()
+                                        .orElseThrow(
+                                                () ->
+                                                        Refusal.badRequest(
+                                                                "partition must be from 0 to "
+                                                                        + (count - 1))));
+    }
+
+    private static PartitionCalls calls(HostedPartitions<?, ?> hosted) {
+        return hosted.current()
+                .orElseThrow(() -> new Refusal(Problem.notServing("the node is starting")))
+                .calls();
+    }
+
+    private static Page page(Request request, OptionalLong from) {
+        String search = request.query("search").orElse("");
+        return new Page(search, from, Requests.number(request, "limit", DEFAULT_LIMIT), 0);
+    }
+
+    public void addTo(Routes routes) {
+        on(routes, "entries", Kind.ENTRIES);
+        on(routes, "state", Kind.STATE);
+        on(routes, "timers", Kind.TIMERS);
+        on(routes, "outboxes/" + Routes.NAME, Kind.OUTBOX);
+        on(routes, "outboxes/" + Routes.NAME + "/dead-letters", Kind.DEAD_LETTERS);
+    }
+
+    private void on(Routes routes, String path, Kind kind) {
         routes.on(
-                        "GET",
-                        "/v1/inspect/entries",
-                        Access.INSPECT,
-                        request -> inspect(request, Inspector::entries))
-                .on("GET", "/v1/inspect/state", Access.INSPECT, this::state)
-                .on(
-                        "GET",
-                        "/v1/inspect/timers",
-                        Access.INSPECT,
-                        request -> inspect(request, Inspector::timers))
-                .on(
-                        "GET",
-                        outbox,
-                        Access.INSPECT,
-                        (request, name) ->
-                                inspect(
-                                        request,
-                                        (inspector, page) ->
-                                                inspector.outbox(known(inspector, name), page)))
-                .on(
-                        "GET",
-                        outbox + "/dead-letters",
-                        Access.INSPECT,
-                        (request, name) ->
-                                inspect(
-                                        request,
-                                        (inspector, page) ->
-                                                inspector.deadLetters(
-                                                        known(inspector, name), page)));
+                "GET",
+                "/v1/inspect/" + path,
+                Access.INSPECT,
+                (request, outbox) -> inspect(request, kind, outbox));
     }
 
-    private CompletionStage<Response> state(Request request) {
-        String path = request.query("path").orElse("");
-        return inspect(request, (inspector, page) -> inspector.state(path, page));
-    }
-
-    private static String known(Inspector inspector, String encoded) {
-        String name = PercentEncoding.decode("outbox", encoded);
-        if (inspector.hasOutbox(name)) return name;
-        throw new Refusal(
-                Problem.rejected(
-                        404, "the group has no outbox of that name with events or a handler"));
-    }
-
-    private CompletionStage<Response> inspect(
-            Request request, BiFunction<Inspector, Page, JsonNode> read) {
-        String off =
-                "the inspector is off, because it shows users' data: set ringfence.inspector = on";
-        Inspector inspector =
+    private CompletionStage<Response> inspect(Request request, Kind kind, String outbox) {
+        Inspector own =
                 group.handle()
                         .inspector()
-                        .orElseThrow(() -> new Refusal(Problem.rejected(404, off)));
-        Page page =
-                Refusal.validated(
-                        () ->
-                                new Page(
-                                        request.query("search").orElse(""),
-                                        Requests.number(request, "from"),
-                                        Requests.number(request, "limit", DEFAULT_LIMIT)));
+                        .orElseThrow(() -> new Refusal(Problem.rejected(404, Inspector.OFF)));
+        String name =
+                kind == Kind.STATE
+                        ? request.query("path").orElse("")
+                        : PercentEncoding.decode("outbox", outbox);
         try {
-            return CompletableFuture.supplyAsync(
-                    () -> respond(() -> read.apply(inspector, page)), THREAD);
+            return Refusal.validated(() -> source.read(own, new Listing(kind, name), request))
+                    .thenApply(InspectorRoutes::respond)
+                    .exceptionally(failure -> problem(kind, failure.getCause()).response());
         } catch (RejectedExecutionException e) {
             throw new Refusal(
-                    Problem.of(
-                            new Rejection.Overloaded(
-                                    RETRY_MILLIS, "too many inspections are waiting", false)));
+                    Problem.of(new Rejection.Overloaded(RETRY_MILLIS, e.getMessage(), false)));
         }
     }
 
-    private static Response respond(Supplier<JsonNode> read) {
-        try {
-            return Json.response(200, Refusal.validated(read))
-                    .with("Cache-Control", "no-store")
-                    .with("X-Content-Type-Options", "nosniff");
-        } catch (Refusal e) {
-            return e.problem().response();
-        } catch (IllegalStateException e) {
-            return Problem.notServing(e.getMessage()).response();
+    private static Response respond(ObjectNode page) {
+        return Json.response(200, page)
+                .with("Cache-Control", "no-store")
+                .with("X-Content-Type-Options", "nosniff");
+    }
+
+    private static Problem problem(Kind kind, Throwable cause) {
+        if (cause instanceof Listing.Missing && kind != Kind.STATE) {
+            return Problem.rejected(404, cause.getMessage());
         }
+        if (cause instanceof IllegalArgumentException)
+            return Problem.badRequest(cause.getMessage());
+        if (cause instanceof IllegalStateException) return Problem.notServing(cause.getMessage());
+        throw new CompletionException(cause);
     }
 }
