@@ -275,14 +275,13 @@ public final class HostedGroup<C, R> {
 
     private Readiness readiness(ServingState serving, ReplicaStatus status) {
         Readiness own = Readiness.of(serving, status);
-        // Nodes that were added later are learners of the placement table.
-        boolean learns =
-                serving instanceof ServingState.Serving
-                        && status.replicaRole() == ReplicaRole.LEARNER;
+        if (partitions.isEmpty() || serving instanceof ServingState.Poisoned) return own;
+        boolean serves = serving instanceof ServingState.Serving;
+        // Only three or five nodes vote in the placement table.
+        boolean learns = serves && status.replicaRole() == ReplicaRole.LEARNER;
         return partitions
-                .filter(all -> own.ready() || learns)
-                .map(HostedPartitions::readiness)
-                .orElse(own);
+                .get()
+                .readiness(serves, new Readiness(own.ready() || learns, own.reason()));
     }
 
     private <T> CompletionStage<T> inTime(

@@ -69,8 +69,8 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
         current = Optional.of(Ringfence.get(next).partitions(group, directory, () -> url));
     }
 
-    Readiness readiness() {
-        return current.orElseThrow().readiness();
+    Readiness readiness(boolean tableServes, Readiness ofTable) {
+        return current.orElseThrow().readiness(tableServes, ofTable);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.ringfence.http.internal.routes.GroupRoutes;
 import io.ringfence.http.internal.routes.InspectorRoutes;
 import io.ringfence.http.internal.routes.PartitionRoutes;
 import io.ringfence.http.internal.routes.PartitionSite;
+import io.ringfence.http.internal.routes.PartitionTransferRoutes;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.BrowserGuard;
 import io.ringfence.http.internal.server.ConnectionSettings;
@@ -163,6 +164,8 @@ public final class HttpServer implements AutoCloseable {
                                 new PartitionRoutes(settings, group.name(), hosted).addTo(routes);
                                 new InspectorRoutes(settings, group.name(), each, hosted)
                                         .addTo(routes);
+                                new PartitionTransferRoutes(settings, group).addTo(routes);
+                                NodeReadinessRoutes.addForPartitions(group, routes);
                                 Function<OperatedGroup<?, ?>, Routes> assembling =
                                         partition ->
                                                 GroupRoutes.forOperators(

@@ -330,7 +330,10 @@ public final class NodeGroups {
             StateMachine<S, C, R> stateMachine, GroupContext shared) {
         LocalGroupHandle<C, R> handle =
                 spawn(stateMachine, shared, GroupNodes.nameOf(shared.group()));
-        balance.tell(new BalanceActor.Started(shared, handle.running().refs().leadership()));
+        // A node that does not vote in a placement table can still lead other groups.
+        if (EventSourcedMachine.of(stateMachine, new PlacementMachine()).isEmpty()) {
+            balance.tell(new BalanceActor.Started(shared, handle.running().refs().leadership()));
+        }
         SingletonPlaceholder.start(system, shared.group());
         return handle;
     }

@@ -30,7 +30,7 @@ function role(row, node) {
   }
   if (!row.nodes.includes(node)) return replica ? ["moving", "deleting"] : [null, ""];
   if (!replica) return ["missing", "down"];
-  if (row.move?.from === node) return ["moving", "leaving"];
+  if (row.move?.from === node && !row.move.grows) return ["moving", "leaving"];
   if (row.leader === node) return ["leading", "leader"];
   if (replica.ready) return ["following", "follower"];
   return ["missing", replica.role === "failed" ? "failed" : "behind"];
@@ -60,7 +60,8 @@ export function showPartitions(placement, root) {
   if (!placement) return;
   const { nodes, partitions } = placement;
   const moves = partitions.filter(row => row.move)
-    .map(row => row.name + " from " + row.move.from + " to " + row.move.to);
+    .map(row => row.name + (row.move.grows ? ": a new replica" : " from " + row.move.from)
+      + " to " + row.move.to);
   show("moves", moves.length > 0);
   setText("moves", "Moving " + moves.join(", ") + ".");
   byId("grid").replaceChildren(

@@ -59,6 +59,7 @@ final class HeapMeasure {
 
     private boolean required;
     private boolean ignored;
+    private boolean watched;
 
     HeapMeasure(HeapMarks marks) {
         this.marks = marks;
@@ -133,6 +134,16 @@ final class HeapMeasure {
         }
     }
 
+    /** While the figure is watched, collections are repeated also on a node that has room. */
+    void watch(boolean now) {
+        watched = now;
+    }
+
+    /** The live heap, with what the node has accepted or restored since the last collection. */
+    long expectedBytes() {
+        return liveBytes + ACCEPTED_FACTOR * acceptedBytes;
+    }
+
     /** Makes a collection due at once if the node may be full without knowing it. */
     void requireIfSuspected() {
         boolean unsure = marks.isOn() && !ignored && !level.isAtLeast(HeapLevel.FULL);
@@ -162,7 +173,7 @@ final class HeapMeasure {
 
     /** Without writes no collection would show that there is room again. */
     private long repeatAtMillis() {
-        if (level == HeapLevel.ROOM) return NEVER;
+        if (level == HeapLevel.ROOM && !watched) return NEVER;
         if (level.isAtLeast(HeapLevel.FULL) && followUps > 0) {
             boolean first = followUps == FOLLOW_UPS;
             return measuredAtMillis + (first ? FULL_INTERVAL_MILLIS : FOLLOW_UP_MILLIS);

@@ -101,6 +101,17 @@ public final class NodeHeap implements Extension {
         publish();
     }
 
+    /** See {@link HeapMeasure#expectedBytes}. */
+    public synchronized long expectedBytes() {
+        return measure.expectedBytes();
+    }
+
+    /** See {@link HeapMeasure#watch}. */
+    public synchronized void watch(boolean watched) {
+        measure.watch(watched);
+        publish();
+    }
+
     /** Memory was freed, for example by a snapshot. A full node soon measures again. */
     public void freed() {
         report();

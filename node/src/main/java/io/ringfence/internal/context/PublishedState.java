@@ -7,6 +7,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Moment;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.leader.Candidates;
@@ -18,6 +19,8 @@ import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -41,6 +44,8 @@ public final class PublishedState {
     private final LaterCommands laterCommands;
     private final OverdueTasks overdueTasks = new OverdueTasks();
     private final List<Runnable> fenceListeners = new CopyOnWriteArrayList<>();
+
+    private final Set<ReplicaId> handOvers = ConcurrentHashMap.newKeySet();
 
     public PublishedState() {
         this(LaterCommands.none());
@@ -159,6 +164,14 @@ public final class PublishedState {
     /** Listeners are called when {@link #fence()} may have changed, and must not block. */
     public List<Runnable> fenceListeners() {
         return fenceListeners;
+    }
+
+    /**
+     * The replicas that have handed their leadership to this node, and this node's own after an
+     * operator's transfer. The reader removes those that it has seen.
+     */
+    public Set<ReplicaId> handOvers() {
+        return handOvers;
     }
 
     public OverdueTasks overdueTasks() {

@@ -266,6 +266,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
 
     private Behavior<LeadershipTransferMessage> onTakeOver(TakeOver m) {
         boolean free = localLeader.isEmpty();
+        shared.published().handOvers().add(m.from().replica());
         decide(new ManagerMessage.TakeOver(m.from()));
         String what = free && localLeader.isPresent() ? "takes over" : "cannot take over now";
         getContext().getLog().info("{} {} from {}", shared.replica(), what, m.from());
@@ -282,6 +283,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         } else if (isRecovering()) {
             Transfers.reject(m, m.to() + ": it is recovering, without a vote");
         } else {
+            shared.published().handOvers().add(m.to());
             transfers.add(m);
             return decide(new ManagerMessage.Check());
         }

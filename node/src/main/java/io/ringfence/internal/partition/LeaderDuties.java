@@ -15,6 +15,7 @@ import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.Row;
 import io.ringfence.protocol.partition.TableVoters;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +34,11 @@ final class LeaderDuties {
     private final TableClient table;
     private final Presence presence;
     private final Errands errands;
+
+    /** The partitions whose leader an operator has moved to this node, since a node last came. */
+    private final Set<Integer> chosen = new HashSet<>();
+
+    private Set<String> up = Set.of();
     private int lastYielded;
 
     LeaderDuties(PartitionHost<?, ?> host, TableClient table, Presence presence, Errands errands) {
@@ -48,7 +54,23 @@ final class LeaderDuties {
                 (p, replica) ->
                         replica.led()
                                 .ifPresent(led -> forPartition(view.table(), p, replica, led)));
+        if (!up.containsAll(view.up())) chosen.clear();
+        up = view.up();
+        running.forEach((p, replica) -> noteChoice(view.table(), p, replica));
         if (presence.isCalm()) yieldOne(view, running);
+    }
+
+    /** The preferred leader hands over only when it is told to step down, or when it leaves. */
+    private void noteChoice(Placement placement, int p, RunningReplica<?, ?> replica) {
+        Row row = placement.rows().get(p);
+        String preferred = MoveRules.leader(placement, row, up).orElse(host.here());
+        Set<ReplicaId> handOvers = Set.copyOf(replica.shared().published().handOvers());
+        replica.shared().published().handOvers().removeAll(handOvers);
+        if (handOvers.contains(ReplicaId.of(host.here()))
+                || handOvers.contains(ReplicaId.of(preferred))) chosen.add(p);
+        if (preferred.equals(host.here()) || !MoveRules.keeps(placement, row, host.here())) {
+            chosen.remove(p);
+        }
     }
 
     private void forTable(PartitionsView view, RunningReplica.Led led) {
@@ -61,6 +83,9 @@ final class LeaderDuties {
             errands.run(subject, table.submit(forget.get(), TableClient.TIMEOUT));
         } else if (rule.apply(view.table(), led.latest()).isPresent()) {
             errands.run(subject, change(table.replica(), rule));
+        } else if (!table.isStored()) {
+            // Any entry would do, and this one also keeps the log short.
+            errands.run(subject, table.replica().handle().snapshot(TableClient.TIMEOUT));
         }
     }
 
@@ -115,7 +140,7 @@ final class LeaderDuties {
         for (int i = 1; i <= host.count(); i++) {
             int p = (lastYielded + i) % host.count();
             RunningReplica<?, ?> replica = running.get(p);
-            if (replica == null || !replica.leads()) continue;
+            if (replica == null || !replica.leads() || chosen.contains(p)) continue;
             Row row = view.table().rows().get(p);
             Set<String> steady =
                     row.nodes().stream()

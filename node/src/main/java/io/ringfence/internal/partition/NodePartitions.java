@@ -22,7 +22,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
-import io.ringfence.protocol.partition.Row;
+import io.ringfence.protocol.partition.ReadinessRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,7 +109,7 @@ public final class NodePartitions<C, R> {
                 () -> view().leaderless());
         meters.gauge(
                 "ringfence.partitions.degraded",
-                "Partitions with a voter that is down or behind.",
+                "Partitions with a voter that is down, behind or yet to be added.",
                 () -> view().degraded());
         meters.gauge(
                 "ringfence.partitions.moves",
@@ -164,11 +163,19 @@ public final class NodePartitions<C, R> {
                                 .toList());
         boolean urgent = !roles.equals(reported);
         if (!urgent && !reportAt.isOver()) return;
-        HeapReading heap = NodeHeap.of(host.system()).reading();
+        NodeHeap measured = NodeHeap.of(host.system());
+        // Garbage that no collection has looked at would hold up a move for ever.
+        measured.watch(view().waitingForRoom() > 0);
+        HeapReading heap = measured.reading();
         long limit = heap.fullBytes() > 0 ? heap.fullBytes() : heap.maxBytes();
         reports.publish(
                 new NodeReport(
-                        host.url().get(), heap.liveBytes(), limit - heap.liveBytes(), quietAt, all),
+                        host.url().get(),
+                        heap.liveBytes(),
+                        limit - measured.expectedBytes(),
+                        quietAt,
+                        all,
+                        true),
                 urgent);
         reported = roles;
         reportAt = Deadline.after(REPORT);
@@ -196,30 +203,53 @@ public final class NodePartitions<C, R> {
         return replicas.onEach(registering);
     }
 
-    /** Ready when every replica that votes on this node is. */
-    public Readiness readiness() {
-        List<Row> rows = table.newest().rows();
-        if (rows.isEmpty()) {
-            return new Readiness(false, "the partitions wait for all initial nodes");
-        }
-        List<Integer> own =
-                IntStream.range(0, rows.size())
-                        .filter(p -> rows.get(p).nodes().contains(host.here()))
-                        .boxed()
-                        .toList();
-        List<String> behind = own.stream().filter(p -> !isReady(p)).map(host::nameOf).toList();
-        return behind.isEmpty()
-                ? new Readiness(
-                        true, "all " + own.size() + " replicas of partitions here are ready")
-                : new Readiness(
-                        false,
-                        "these partitions have no leader, or their replicas here are not ready: "
-                                + String.join(", ", behind));
+    /** Whether any partition serves, as far as this node knows. */
+    public boolean serves() {
+        return verdict(false, false).serving() > 0;
     }
 
-    private boolean isReady(int partition) {
-        RunningReplica<C, R> replica = replicas.running().get(partition);
-        return replica != null && NodeReport.Replica.of(partition, replica.shared()).ready();
+    /**
+     * See {@link ReadinessRules}.
+     *
+     * @param ofTable the readiness of this node's replica of the table
+     */
+    public Readiness readiness(boolean tableServes, Readiness ofTable) {
+        ReadinessRules.Verdict verdict = verdict(tableServes, ofTable.ready());
+        Placement placement = table.newest();
+        if (placement.rows().isEmpty() && ofTable.ready()) {
+            return new Readiness(false, "the partitions wait for all initial nodes");
+        }
+        if (placement.rows().isEmpty() || verdict.awaitsTable()) return ofTable;
+        if (!verdict.awaited().isEmpty()) {
+            return new Readiness(
+                    false,
+                    "these partitions have no leader, or their replicas here are not ready: "
+                            + String.join(
+                                    ", ", verdict.awaited().stream().map(host::nameOf).toList()));
+        }
+        long own =
+                placement.rows().stream().filter(row -> row.nodes().contains(host.here())).count();
+        return new Readiness(
+                verdict.ready(),
+                verdict.serving() == host.count()
+                        ? "all " + own + " replicas of partitions here are ready"
+                        : verdict.serving() + " of " + host.count() + " partitions serve");
+    }
+
+    private ReadinessRules.Verdict verdict(boolean tableServes, boolean tableReady) {
+        PartitionsView view = view();
+        return ReadinessRules.ALL.of(
+                view.table(),
+                host.here(),
+                (node, p) -> node.equals(host.here()) ? ownState(p) : view.state(node, p),
+                tableServes,
+                tableReady);
+    }
+
+    private ReadinessRules.State ownState(int partition) {
+        return Optional.ofNullable(replicas.running().get(partition))
+                .map(replica -> NodeReport.Replica.of(partition, replica.shared()).state())
+                .orElse(ReadinessRules.State.UNFIT);
     }
 
     /** Starts or cancels the draining of a node. {@code Done} does not wait for the moves. */

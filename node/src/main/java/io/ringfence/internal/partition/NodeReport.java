@@ -9,9 +9,13 @@ import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.partition.ReadinessRules;
+import io.ringfence.protocol.partition.Room;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What a node says about itself. Reports may be stale, so no data is deleted on their word.
@@ -20,17 +24,20 @@ import java.util.Optional;
  * @param liveBytes of its heap
  * @param freeBytes that its heap takes before the node is full
  * @param quietAt the pause for which the node delivers no messages; 0 if it delivers
+ * @param grows false for an earlier release, whose leaders cannot add a replica to a partition
  */
 public record NodeReport(
-        String url, long liveBytes, long freeBytes, long quietAt, List<Replica> replicas) {
+        String url,
+        long liveBytes,
+        long freeBytes,
+        long quietAt,
+        List<Replica> replicas,
+        boolean grows) {
     /** The role of a replica that has stopped, and is about to be deleted. */
     public static final String DELETING = "deleting";
 
     /** The role of a replica that has failed or halted. */
     public static final String FAILED = "failed";
-
-    /** A state takes at most about this many times the heap of its snapshot and its log. */
-    private static final int EXPANSION = 4;
 
     /**
      * One replica on the node.
@@ -50,6 +57,16 @@ public record NodeReport(
             int receivedPercent,
             Backlog backlog) {
         private static final long LAG_MAX = 1_000;
+
+        boolean votes() {
+            return role.equals(ReplicaRole.LEADER.label())
+                    || role.equals(ReplicaRole.FOLLOWER.label());
+        }
+
+        ReadinessRules.State state() {
+            if (ready) return ReadinessRules.State.READY;
+            return votes() ? ReadinessRules.State.WAITING : ReadinessRules.State.UNFIT;
+        }
 
         static Replica deleting(int partition) {
             return new Replica(partition, DELETING, false, 0, 0, -1, Backlog.NONE);
@@ -125,10 +142,9 @@ public record NodeReport(
         return replicas.stream().filter(each -> each.partition() == partition).findFirst();
     }
 
-    /** An estimate of the heap that this node's replica of the partition takes; 0 without one. */
-    long heapBytes(int partition) {
-        return replica(partition)
-                .map(r -> Math.min(EXPANSION * r.bytes(), liveBytes / replicas.size()))
-                .orElse(0L);
+    Room.Heap heap() {
+        Map<Integer, Room.Replica> all = new TreeMap<>();
+        replicas.forEach(r -> all.put(r.partition(), new Room.Replica(r.bytes(), r.votes())));
+        return new Room.Heap(liveBytes, freeBytes, all);
     }
 }

@@ -36,7 +36,11 @@ public final class PartitionCalls {
     public record Answer(int partition, String node, Optional<JsonNode> result, String whyNot) {}
 
     private static final Map<String, Operation> OPERATIONS =
-            Map.of(PartitionsInspector.OPERATION, PartitionsInspector::serve);
+            Map.of(
+                    PartitionsInspector.OPERATION,
+                    PartitionsInspector::serve,
+                    "transfer",
+                    LeaderTransfers::run);
 
     private final PartitionHost<?, ?> host;
     private final Supplier<PartitionsView> view;

@@ -1,11 +1,15 @@
 package io.ringfence.internal.partition;
 
 import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.ReadinessRules;
+import io.ringfence.protocol.partition.Room;
+import io.ringfence.protocol.partition.Row;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -88,7 +92,10 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
 
     /** The partitions that lack a replica. */
     public int degraded() {
-        return (int) partitions().filter(p -> missing(p) > 0).count();
+        return (int)
+                partitions()
+                        .filter(p -> missing(p) + table.lacking(table.rows().get(p)) > 0)
+                        .count();
     }
 
     public int moves() {
@@ -116,15 +123,44 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
                         .count();
     }
 
-    boolean hasRoom(String node, int partition) {
-        long needed =
-                reports.values().stream().mapToLong(r -> r.heapBytes(partition)).max().orElse(0);
-        return reports.containsKey(node) && reports.get(node).freeBytes() > needed;
+    /** The partitions that have yet to grow to three replicas. */
+    public int growing() {
+        return (int) table.rows().stream().filter(row -> table.lacking(row) > 0).count();
     }
 
-    /** Whether the node is full, or the replica that it receives has failed. */
+    public Room room() {
+        Map<String, Room.Heap> heaps = new TreeMap<>();
+        up.stream().filter(reports::containsKey).forEach(n -> heaps.put(n, reports.get(n).heap()));
+        return new Room(table, heaps);
+    }
+
+    /** The number of partitions whose drain or growth waits for room. */
+    public int waitingForRoom() {
+        Room room = room();
+        return (int) partitions().filter(p -> room.shortage(p).isPresent()).count();
+    }
+
+    /** Whether the partition has to grow, but may have a leader that would move it instead. */
+    public boolean waitsForUpgrade(int partition) {
+        Row row = table.rows().get(partition);
+        return table.lacking(row) > 0
+                && row.nodes().stream().noneMatch(table::isDraining)
+                && row.nodes().stream().map(reports::get).anyMatch(r -> r != null && !r.grows());
+    }
+
+    /** A node that has just come may not have reported yet. */
+    ReadinessRules.State state(String node, int partition) {
+        return replica(node, partition)
+                .map(NodeReport.Replica::state)
+                .orElse(
+                        up.contains(node)
+                                ? ReadinessRules.State.WAITING
+                                : ReadinessRules.State.UNFIT);
+    }
+
+    /** Whether the node is about to be full, or the replica that it receives has failed. */
     boolean cannotReceive(String node) {
-        if (reports.containsKey(node) && reports.get(node).freeBytes() <= 0) return true;
+        if (room().overflows(node)) return true;
         return partitions()
                 .filter(p -> !table.rows().get(p).nodes().contains(node))
                 .anyMatch(

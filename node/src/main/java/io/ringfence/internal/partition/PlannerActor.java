@@ -15,9 +15,11 @@ import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.Planner;
+import io.ringfence.protocol.partition.Room;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -91,8 +93,10 @@ final class PlannerActor {
                 now.table().nodes().keySet().stream()
                         .filter(node -> presence.isLost(node) || now.cannotReceive(node))
                         .collect(Collectors.toSet());
-        Optional<PlacementChange> next =
-                new Planner(now.table(), now.up(), lost, now::hasRoom).next();
+        Room room = now.room();
+        BiPredicate<String, Integer> takes =
+                (node, p) -> room.fits(node, p) && !now.waitsForUpgrade(p);
+        Optional<PlacementChange> next = new Planner(now.table(), now.up(), lost, takes).next();
         submitting = next.isPresent();
         next.ifPresent(
                 change ->
@@ -104,8 +108,15 @@ final class PlannerActor {
     }
 
     private void log(PlacementChange change, Outcome<Placement> outcome) {
-        if (!(outcome instanceof Outcome.Done<Placement>)) return;
-        if (change instanceof PlacementChange.StartMove c) {
+        if (!(outcome instanceof Outcome.Done<Placement> done)) return;
+        Placement now = done.result();
+        if (change instanceof PlacementChange.StartMove c
+                && now.grows(now.rows().get(c.partition()))) {
+            LOG.info(
+                    "adding a replica of {} on {}",
+                    Partition.name(group, c.partition()),
+                    c.move().to());
+        } else if (change instanceof PlacementChange.StartMove c) {
             LOG.info(
                     "moving {} from {} to {}",
                     Partition.name(group, c.partition()),

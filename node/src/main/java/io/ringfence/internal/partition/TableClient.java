@@ -4,6 +4,7 @@ import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import java.time.Duration;
@@ -20,6 +21,9 @@ final class TableClient {
     private final RunningReplica<PlacementMachine.Request, PlacementMachine.Reply> replica;
     private volatile Placement newest = Placement.EMPTY;
     private volatile EntryId readAt = EntryId.ZERO;
+
+    /** At or after the entry that made the newest table. */
+    private volatile Index changedAt = Index.ZERO;
 
     TableClient(RunningReplica<PlacementMachine.Request, PlacementMachine.Reply> replica) {
         this.replica = replica;
@@ -54,6 +58,18 @@ final class TableClient {
                         });
     }
 
+    /**
+     * Whether this node would know the newest table after a restart without a leader. A replica
+     * stores its commit index only with the next entry.
+     */
+    boolean isStored() {
+        return replica.shared()
+                .published()
+                .replica()
+                .filter(view -> !view.state().commitIndex().isBefore(changedAt))
+                .isPresent();
+    }
+
     /** A linearizable read. */
     CompletionStage<Outcome<Placement>> read(Duration within) {
         return seen(replica.handle().query(READ, within));
@@ -66,11 +82,17 @@ final class TableClient {
 
     private CompletionStage<Outcome<Placement>> seen(
             CompletionStage<Outcome<PlacementMachine.Reply>> reply) {
-        return reply.thenApply(outcome -> outcome.map(done -> keep(done.table().orElseThrow())));
+        return reply.thenApply(
+                outcome -> {
+                    Outcome<Placement> table = outcome.map(done -> done.table().orElseThrow());
+                    if (table instanceof Outcome.Done<Placement> done) keep(done);
+                    return table;
+                });
     }
 
-    private synchronized Placement keep(Placement table) {
-        if (table.revision() > newest.revision()) newest = table;
-        return table;
+    private synchronized void keep(Outcome.Done<Placement> read) {
+        if (read.result().revision() <= newest.revision()) return;
+        newest = read.result();
+        changedAt = read.at().index();
     }
 }

@@ -92,7 +92,13 @@ public record Room(Placement table, Map<String, Heap> heaps) {
 
     /** Whether a move of the partition to that node may start. */
     public boolean fits(String node, int partition) {
-        return heaps.containsKey(node) && neededBytes(node, partition) <= freeBytes(node);
+        return isKnown(partition)
+                && heaps.containsKey(node)
+                && neededBytes(node, partition) <= freeBytes(node);
+    }
+
+    private boolean isKnown(int partition) {
+        return heaps.values().stream().anyMatch(heap -> heap.holds(partition));
     }
 
     /** Whether the rest of the replica that the node is receiving would make it full. */
@@ -116,7 +122,8 @@ public record Room(Placement table, Map<String, Heap> heaps) {
                         .filter(node -> heaps.containsKey(node) && !row.involves(node))
                         .toList();
         long fitting = others.stream().filter(node -> fits(node, partition)).count();
-        if (row.move().isPresent() || fitting >= wanted) return Optional.empty();
+        if (row.move().isPresent() || !isKnown(partition) || fitting >= wanted)
+            return Optional.empty();
         return others.stream()
                 .filter(node -> !fits(node, partition))
                 .map(node -> new Shortage(node, neededBytes(node, partition), freeBytes(node)))

@@ -9,8 +9,10 @@ import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.machines.TimestampCommand;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -138,12 +140,19 @@ public final class GroupCommands {
     private abstract static class Leadership extends ClientCommand {
         final int move(HttpRequest request) {
             JsonNode now = requestMove(request);
-            return printResult(
-                    now,
-                    "%s leads in epoch %d"
-                            .formatted(
-                                    now.path("leader").asText("the same replica"),
-                                    now.path("epoch").asLong()));
+            if (!now.has("partitions")) return printResult(now, leads(now));
+            List<String> lines = new ArrayList<>();
+            now.path("partitions")
+                    .forEach(p -> lines.add(p.path("name").asText() + ": " + leads(p)));
+            if (lines.isEmpty()) lines.add("the node has no replica of a partition");
+            return printResult(now, String.join(System.lineSeparator(), lines));
+        }
+
+        private static String leads(JsonNode now) {
+            return "%s leads in epoch %d"
+                    .formatted(
+                            now.path("leader").asText("the same replica"),
+                            now.path("epoch").asLong());
         }
 
         /** On failure, reports a lost quorum, which may be why no other replica can lead. */
@@ -184,18 +193,36 @@ public final class GroupCommands {
         }
     }
 
-    @Command(name = "transfer", description = "Transfers leadership to a replica.")
+    @Command(
+            name = "transfer",
+            description =
+                    "Transfers leadership to a replica, or the leaders of partitions to or from a"
+                            + " node.")
     public static final class Transfer extends Leadership {
-        @Option(
-                names = "--to",
-                paramLabel = "R",
-                required = true,
-                description = "The replica that becomes the leader.")
-        private String to;
+        static final class Direction {
+            @Option(
+                    names = "--to",
+                    paramLabel = "R",
+                    description = "The replica that becomes the leader.")
+            private String to;
+
+            @Option(
+                    names = "--from",
+                    paramLabel = "R",
+                    description = "With partitions: the node that hands over all its leaders.")
+            private String from;
+        }
+
+        @ArgGroup(multiplicity = "1")
+        private Direction direction;
 
         @Override
         public Integer call() {
-            return move(client().json("POST", "/v1/leader/transfer", Json.object().put("to", to)));
+            JsonNode body =
+                    direction.to != null
+                            ? Json.object().put("to", direction.to)
+                            : Json.object().put("from", direction.from);
+            return move(client().json("POST", "/v1/leader/transfer", body));
         }
     }
 }

@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
 /** Commands for a group with partitions. */
 public final class PartitionCommands {
     private static final int NOT_FOUND = 404;
+    private static final long MB = 1_000_000;
 
     private PartitionCommands() {}
 
@@ -51,8 +52,9 @@ public final class PartitionCommands {
     /** The state of a row's move; empty without one. */
     private static String move(JsonNode row) {
         JsonNode move = row.path("move");
-        if (!move.isObject()) return "";
-        String text = move.path("from").asText() + " to " + move.path("to").asText();
+        if (!move.isObject()) return shortage(row);
+        String from = move.path("grows").asBoolean() ? "a new replica" : move.path("from").asText();
+        String text = from + " to " + move.path("to").asText();
         for (JsonNode replica : row.path("replicas")) {
             boolean receives =
                     replica.path("node").equals(move.path("to"))
@@ -60,6 +62,17 @@ public final class PartitionCommands {
             if (receives) return text + ", " + replica.path("receivedPercent") + " %";
         }
         return text;
+    }
+
+    /** Why a row's drain or growth cannot start; empty unless it waits for room. */
+    private static String shortage(JsonNode row) {
+        JsonNode room = row.path("waitsForRoom");
+        if (!room.isObject()) return "";
+        return "waits for room: needs %s MB of heap, and %s has %s MB free"
+                .formatted(
+                        room.path("neededBytes").asLong() / MB + 1,
+                        room.path("node").asText(),
+                        room.path("freeBytes").asLong() / MB);
     }
 
     @Command(
@@ -215,15 +228,27 @@ public final class PartitionCommands {
             List<String> moves =
                     items(rows)
                             .filter(row -> row.path("move").isObject())
-                            .map(row -> row.path("name").asText() + " from " + move(row))
+                            .map(
+                                    row ->
+                                            row.path("name").asText()
+                                                    + (row.at("/move/grows").asBoolean()
+                                                            ? ": "
+                                                            : " from ")
+                                                    + move(row))
                             .toList();
             if (!moves.isEmpty()) return "moving " + String.join("; ", moves);
+            String waiting =
+                    items(rows)
+                            .filter(row -> !shortage(row).isEmpty())
+                            .map(row -> row.path("name").asText() + " " + shortage(row))
+                            .collect(Collectors.joining("; "));
+            if (!waiting.isEmpty()) return waiting + ". Add a node, or raise the heaps";
             boolean placed =
                     items(rows)
                             .flatMap(row -> items(row.path("nodes")))
                             .anyMatch(each -> each.asText().equals(node));
             return placed
-                    ? "no move yet: one needs a node with free heap, and its partition's majority"
+                    ? "no move yet: one needs another reachable node, and its partition's majority"
                     : "deleting";
         }
     }

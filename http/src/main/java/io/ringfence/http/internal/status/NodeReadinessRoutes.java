@@ -13,15 +13,36 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The readiness of a node with several groups, at the paths without a group's name. */
+/** The readiness of a node with several groups, or with partitions. */
 public final class NodeReadinessRoutes {
     private NodeReadinessRoutes() {}
 
-    /** Has no routes for a single group without partitions, whose own routes say the same. */
+    /** Has no routes for a single group, whose own routes say the same. */
     public static Routes of(List<HostedGroup<?, ?>> groups) {
         HostedGroup<?, ?> first = groups.get(0);
         Routes routes = new Routes(first.name());
-        if (groups.size() == 1 && first.partitions().isEmpty()) return routes;
+        if (groups.size() > 1) addReady(groups, routes);
+        return routes;
+    }
+
+    /** Replaces the routes of the placement table, which may have no majority while they serve. */
+    public static void addForPartitions(HostedGroup<?, ?> group, Routes routes) {
+        addReady(List.of(group), routes);
+        routes.on("GET", "/health/serving", Access.OPEN, request -> serving(group));
+    }
+
+    private static CompletionStage<Response> serving(HostedGroup<?, ?> group) {
+        boolean serves =
+                group.partitions()
+                        .flatMap(all -> all.current())
+                        .filter(all -> all.serves())
+                        .isPresent();
+        return serves
+                ? response(new Readiness(true, ""), group)
+                : group.readiness().thenCompose(why -> response(why, group));
+    }
+
+    private static void addReady(List<HostedGroup<?, ?>> groups, Routes routes) {
         for (String path : StatusRoutes.READY) {
             routes.on(
                     "GET",
@@ -29,9 +50,8 @@ public final class NodeReadinessRoutes {
                     Access.OPEN,
                     request ->
                             HostedGroup.readinessOf(groups)
-                                    .thenCompose(all -> response(all, first)));
+                                    .thenCompose(all -> response(all, groups.get(0))));
         }
-        return routes;
     }
 
     private static CompletionStage<Response> response(Readiness all, HostedGroup<?, ?> first) {

@@ -5,6 +5,7 @@ import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.internal.partition.NodeReport;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.Room;
 import io.ringfence.protocol.partition.Row;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -33,10 +34,37 @@ public record PartitionsJson(String group, PartitionsView view) {
         String summary = (count - view.leaderless()) + " of " + count + " partitions serve";
         if (view.leaderless() > 0) return health("not-serving", summary);
         summary += tolerated == 0 ? ", no node may fail" : ", any " + tolerated + " node may fail";
+        summary += growth();
         if (delayed) summary += "; messages are held up";
         if (parked > 0) summary += "; parked messages: " + parked;
         return health(
-                view.degraded() > 0 || delayed || parked > 0 ? "degraded" : "healthy", summary);
+                view.degraded() + view.waitingForRoom() > 0 || delayed || parked > 0
+                        ? "degraded"
+                        : "healthy",
+                summary);
+    }
+
+    /** Why the partitions have no spare replica, and what their moves wait for. */
+    private String growth() {
+        String text = "";
+        if (view.growing() > 0) {
+            text = "; partitions that are growing to three replicas: " + view.growing();
+        } else if (view.table().rows().stream().anyMatch(row -> row.nodes().size() < 3)) {
+            text = ", because a spare replica takes three nodes";
+        }
+        if (view.partitions().anyMatch(view::waitsForUpgrade)) {
+            text += "; their growth waits until their nodes are upgraded";
+        }
+        int waiting = view.waitingForRoom();
+        return waiting == 0
+                ? text
+                : text + "; partitions that wait for a node with more free heap: " + waiting;
+    }
+
+    private static JsonObject shortage(Room.Shortage shortage) {
+        return JsonObject.with("node", shortage.node())
+                .and("neededBytes", shortage.neededBytes())
+                .and("freeBytes", Math.max(0, shortage.freeBytes()));
     }
 
     private static JsonObject health(String state, String summary) {
@@ -74,7 +102,9 @@ public record PartitionsJson(String group, PartitionsView view) {
                                 .map(
                                         move ->
                                                 JsonObject.with("from", move.from())
-                                                        .and("to", move.to())))
+                                                        .and("to", move.to())
+                                                        .and("grows", view.table().grows(row))))
+                .and("waitsForRoom", view.room().shortage(p).map(PartitionsJson::shortage))
                 .and(
                         "replicas",
                         view.table().nodes().keySet().stream()
