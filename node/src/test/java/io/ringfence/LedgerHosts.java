@@ -28,9 +28,11 @@ public final class LedgerHosts implements AutoCloseable {
     private final Map<String, ReplicaHost<Command, Totals>> hosts = new TreeMap<>();
     private final Map<String, Group<?, Command, Totals>> groups = new TreeMap<>();
     private final TestMember waiting = new TestMember(ConfigFactory.load());
+    private List<String> seedNodes;
 
     public LedgerHosts(Path root, int partitions, String... voters) {
         this.root = root;
+        this.seedNodes = List.of(voters);
         this.group = Group.of("ledger", machine).withPartitions(partitions).withVoters(voters);
         for (String voter : voters) ports.put(voter, TestPorts.free());
     }
@@ -61,8 +63,20 @@ public final class LedgerHosts implements AutoCloseable {
         return hosts.get(node);
     }
 
-    List<String> seeds() {
-        return group.voters().stream()
+    /** The seeds of the nodes that start from now on, instead of the initial nodes. */
+    public void seedWith(String... nodes) {
+        seedNodes = List.of(nodes);
+    }
+
+    /** No node leaves the cluster, or hands over its leaders. */
+    public void crashAll() {
+        hosts.values().forEach(host -> host.system().terminate());
+        hosts.values().parallelStream().forEach(ReplicaHost::close);
+        hosts.clear();
+    }
+
+    public List<String> seeds() {
+        return seedNodes.stream()
                 .map(voter -> "akka://ringfence@127.0.0.1:" + ports.get(voter))
                 .toList();
     }

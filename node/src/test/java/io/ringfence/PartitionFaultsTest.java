@@ -67,6 +67,8 @@ class PartitionFaultsTest {
                                                         .ready()));
         rows = hosts.view("r1").table().rows();
 
+        GroupHandle<?, ?> table = hosts.client("r1").table().current().orElseThrow();
+        hosts.await(() -> assertThat(done(table.members(TIMEOUT)).voters()).hasSize(3));
         aReceiverIsDown();
         upgrade("r3");
         upgrade("r4");
@@ -78,7 +80,7 @@ class PartitionFaultsTest {
         hosts.awaitArrived("r1", transfers);
     }
 
-    /** The placement table has lost its majority too. */
+    /** The nodes stay ready, because the other partitions serve. */
     private void aReceiverIsDown() {
         int sender = without("r3");
         int other = without("r4");
@@ -97,6 +99,10 @@ class PartitionFaultsTest {
         assertThat(transfers).isPositive();
 
         transfer(sender, other).orElseThrow();
+        hosts.await(
+                () ->
+                        assertThat(hosts.host("r2").readiness().toCompletableFuture().join())
+                                .isEqualTo(new Readiness(true, "2 of 4 partitions serve")));
         hosts.await(() -> assertThat(received(other)).isOne());
         hosts.await(
                 () ->

@@ -35,8 +35,11 @@ final class LeaderDuties {
     private final Presence presence;
     private final Errands errands;
 
-    /** The partitions whose leader an operator has moved to this node, since a node last came. */
-    private final Set<Integer> chosen = new HashSet<>();
+    /** The partitions whose leader an operator has transferred here, since a node last came. */
+    private final Set<Integer> transferred = new HashSet<>();
+
+    /** Likewise, those whose preferred leader has stepped down for this node. */
+    private final Set<Integer> inherited = new HashSet<>();
 
     private Set<String> up = Set.of();
     private int lastYielded;
@@ -54,7 +57,10 @@ final class LeaderDuties {
                 (p, replica) ->
                         replica.led()
                                 .ifPresent(led -> forPartition(view.table(), p, replica, led)));
-        if (!up.containsAll(view.up())) chosen.clear();
+        if (!up.containsAll(view.up())) {
+            transferred.clear();
+            inherited.clear();
+        }
         up = view.up();
         running.forEach((p, replica) -> noteChoice(view.table(), p, replica));
         if (presence.isCalm()) yieldOne(view, running);
@@ -66,11 +72,11 @@ final class LeaderDuties {
         String preferred = MoveRules.leader(placement, row, up).orElse(host.here());
         Set<ReplicaId> handOvers = Set.copyOf(replica.shared().published().handOvers());
         replica.shared().published().handOvers().removeAll(handOvers);
-        if (handOvers.contains(ReplicaId.of(host.here()))
-                || handOvers.contains(ReplicaId.of(preferred))) chosen.add(p);
-        if (preferred.equals(host.here()) || !MoveRules.keeps(placement, row, host.here())) {
-            chosen.remove(p);
-        }
+        if (handOvers.contains(ReplicaId.of(host.here()))) transferred.add(p);
+        if (handOvers.contains(ReplicaId.of(preferred))) inherited.add(p);
+        boolean leaves = !MoveRules.keeps(placement, row, host.here());
+        if (leaves) transferred.remove(p);
+        if (leaves || preferred.equals(host.here())) inherited.remove(p);
     }
 
     private void forTable(PartitionsView view, RunningReplica.Led led) {
@@ -140,7 +146,8 @@ final class LeaderDuties {
         for (int i = 1; i <= host.count(); i++) {
             int p = (lastYielded + i) % host.count();
             RunningReplica<?, ?> replica = running.get(p);
-            if (replica == null || !replica.leads() || chosen.contains(p)) continue;
+            if (replica == null || !replica.leads()) continue;
+            if (transferred.contains(p) || inherited.contains(p)) continue;
             Row row = view.table().rows().get(p);
             Set<String> steady =
                     row.nodes().stream()

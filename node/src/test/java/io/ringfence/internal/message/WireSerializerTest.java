@@ -140,6 +140,7 @@ class WireSerializerTest {
                 MemberChange.add("r4", "r5"),
                 MemberChange.promote("r4"),
                 MemberChange.remove("r1"),
+                new MemberChange.Demote(ReplicaId.of("r1")),
                 MemberChange.replace("r1", "r4"));
     }
 

@@ -2,6 +2,8 @@ package io.ringfence.protocol.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.protocol.MemberChange;
+import io.ringfence.protocol.Members;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
@@ -126,6 +128,43 @@ class PlannerTest {
         assertThat(settle()).isGreaterThanOrEqualTo(12);
         assertEven();
         assertThat(table.whyNeeded("r2")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3, 0, 24", "2, 3, 0, 12", "1, 6, 3, 34"})
+    void partitionsGrowToThreeReplicas(int first, int nodes, int zones, int movesMax) {
+        this.zones = zones;
+        create(12, first);
+        IntStream.range(first, nodes).forEach(this::register);
+
+        assertThat(settle()).isLessThanOrEqualTo(movesMax);
+        assertEven();
+    }
+
+    @Test
+    void aSecondReplicaIsAddedOnlyIfAThirdCanFollow() {
+        create(4, 1);
+        register(1);
+        settle();
+        assertThat(table.rows()).allMatch(row -> row.nodes().size() == 1);
+
+        register(2);
+        full.add("r2");
+        assertThat(settle()).isZero();
+    }
+
+    @Test
+    void aLeaderAddsTheReplicaOfAGrowthAndReplacesThatOfADrain() {
+        Row.Move move = new Row.Move("r1", "r2");
+        table = Tables.of("- - - -", "r1").after(new PlacementChange.StartMove(0, move));
+        Row row = table.rows().get(0);
+        Members alone = Tables.members(Tables.of("-"), List.of("r1"));
+        Members withLearner = Tables.members(Tables.of("- -"), List.of("r1"));
+
+        assertThat(MoveRules.change(table, row, alone)).contains(MemberChange.add("r2"));
+        assertThat(MoveRules.change(table, row, withLearner)).contains(MemberChange.promote("r2"));
+        table = table.after(new PlacementChange.Drain("r1", true));
+        assertThat(MoveRules.change(table, row, alone)).contains(MemberChange.replace("r1", "r2"));
     }
 
     @Test

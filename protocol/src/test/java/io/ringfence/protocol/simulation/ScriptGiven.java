@@ -146,6 +146,7 @@ final class ScriptGiven {
             case "add" -> MemberChange.add(replicas);
             case "promote" -> MemberChange.promote(replicas);
             case "remove" -> MemberChange.remove(replicas);
+            case "demote" -> new MemberChange.Demote(ReplicaId.of(w[3]));
             case "replace" -> MemberChange.replace(w[3], w[5]);
             default -> throw new IllegalArgumentException("no change " + w[2]);
         };
