@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * cluster may have one. Akka never merges clusters. A second cluster arises if it is formed during
  * a partition or alongside another, or if the other nodes restart while this one is paused. The
  * node leaves once the other nodes accept connections, which is safe because its cluster cannot
- * serve.
+ * serve, except for some partitions.
  *
  * <p>A paused member will resume in this cluster, so the node waits for it.
  *
