@@ -65,6 +65,7 @@ public record GroupRules(
                                 !each.reachable()
                                         || each.versions().map(condition::test).orElse(true))
                 .map(ReplicaStatus::replica)
+                .distinct()
                 .toList();
     }
 

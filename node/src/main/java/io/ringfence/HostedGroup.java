@@ -103,10 +103,15 @@ public final class HostedGroup<C, R> {
         return group;
     }
 
+    /** Keeps the application's callbacks off the threads of the actors. */
+    <T> CompletionStage<T> delivered(CompletionStage<T> result) {
+        return callbacks.deliver(result.toCompletableFuture());
+    }
+
     /**
-     * The partitions whose placement table this group is, if any.
-     *
-     * @hidden
+     * Present for a group with partitions. Use it for the data, the status and the outboxes: of the
+     * methods here, only {@link #readiness} covers the partitions, and the others concern the small
+     * group that places them.
      */
     public Optional<HostedPartitions<?, ?>> partitions() {
         return partitions;

@@ -16,7 +16,10 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.NodeGroups;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.partition.OperatorCall.Action;
+import io.ringfence.internal.partition.OutboxChange;
 import io.ringfence.outbox.Outbox;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -164,6 +168,65 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
         return current.orElseThrow(() -> new IllegalStateException("the node is starting"))
                 .router()
                 .ref();
+    }
+
+    /**
+     * What the replicas of each partition report, whether or not this node has one. Waits for no
+     * leader. Fails with an {@link IllegalStateException} when the host is closed.
+     */
+    public CompletionStage<List<PartitionStatus>> cluster() {
+        return table.handle()
+                .thenCompose(any -> table.delivered(current.orElseThrow().statuses().all()));
+    }
+
+    /**
+     * Calls {@link GroupHandle#outboxes} on every partition. Like the methods below, it has one
+     * outcome for each partition, in their order, and never completes exceptionally.
+     */
+    public CompletionStage<List<Outcome<List<OutboxStatus>>>> outboxes(Duration within) {
+        Deadline end = Deadline.after(within);
+        return each(end, (node, p) -> node.statuses().outboxes(p, end));
+    }
+
+    /**
+     * Calls {@link GroupHandle#acceptPosition} wherever an outbox has stopped. Each result is the
+     * number of outboxes that have resumed.
+     *
+     * @param outbox empty for all outboxes, and for all gaps in the messages between partitions
+     */
+    public CompletionStage<List<Outcome<Long>>> acceptPosition(
+            Optional<String> outbox, Duration within) {
+        return change(new OutboxChange(Action.ACCEPT, outbox), within);
+    }
+
+    /** Appends all dead letters of that outbox to it again. Each result is their number. */
+    public CompletionStage<List<Outcome<Long>>> retryDeadLetters(String outbox, Duration within) {
+        return change(new OutboxChange(Action.RETRY, Optional.of(outbox)), within);
+    }
+
+    /** Like {@link #retryDeadLetters}, but removes the dead letters. This cannot be undone. */
+    public CompletionStage<List<Outcome<Long>>> dropDeadLetters(String outbox, Duration within) {
+        return change(new OutboxChange(Action.DROP, Optional.of(outbox)), within);
+    }
+
+    /** Calls {@link GroupHandle#snapshot} on every partition. They are not of one moment. */
+    public CompletionStage<List<Outcome<EntryId>>> snapshot(Duration within) {
+        Deadline end = Deadline.after(within);
+        return each(end, (node, p) -> node.mark(p, end.left()));
+    }
+
+    private CompletionStage<List<Outcome<Long>>> change(OutboxChange change, Duration within) {
+        Deadline end = Deadline.after(within);
+        Function<Map<String, Long>, Long> sum = all -> all.values().stream().reduce(0L, Long::sum);
+        return each(end, (node, p) -> change.in(node, p, end).thenApply(done -> done.map(sum)));
+    }
+
+    private <T> CompletionStage<List<Outcome<T>>> each(
+            Deadline end,
+            BiFunction<NodePartitions<C, R>, Integer, CompletionStage<Outcome<T>>> send) {
+        return table.delivered(
+                PartitionRouter.all(
+                        count(), p -> request(end, any -> send.apply(current.orElseThrow(), p))));
     }
 
     /**

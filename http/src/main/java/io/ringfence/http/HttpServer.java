@@ -155,9 +155,12 @@ public final class HttpServer implements AutoCloseable {
             OperatedGroup<?, ?> each = CurrentGroup.of(group, peers.isPresent());
             operated.add(each);
             Routes routes = new Routes(group.name());
-            boolean partitioned = group.partitions().isPresent();
             GroupRoutes.addOperators(
-                    settings, each, new StatusRoutes(each, names, partitioned), metrics, routes);
+                    settings,
+                    each,
+                    new StatusRoutes(each, names, group.partitions()),
+                    metrics,
+                    routes);
             group.partitions()
                     .ifPresent(
                             hosted -> {

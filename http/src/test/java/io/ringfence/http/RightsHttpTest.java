@@ -65,6 +65,7 @@ class RightsHttpTest {
             GET /v1/cluster                 | status operate
             GET /v1/members                 | status operate
             GET /v1/outboxes                | status operate
+            POST /v1/outboxes/accept        | operate
             POST /v1/outboxes/{name}/skip   | operate
             POST /v1/outboxes/{name}/accept | operate
             POST /v1/outboxes/{name}/dead-letters/retry | operate

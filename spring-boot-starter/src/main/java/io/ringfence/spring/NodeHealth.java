@@ -1,10 +1,13 @@
 package io.ringfence.spring;
 
 import io.ringfence.HostedGroup;
+import io.ringfence.HostedPartitions;
 import io.ringfence.Readiness;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.http.internal.status.PartitionsStatus;
+import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.ServingState;
 import java.util.LinkedHashMap;
@@ -17,10 +20,13 @@ import java.util.concurrent.TimeUnit;
  * The health of a node, in the terms of Spring Boot 3 and 4, whose types for it differ.
  *
  * @param status {@code UP}; {@code OUT_OF_SERVICE} while the node is not ready; {@code DOWN} if a
- *     replica has failed
+ *     replica has failed; {@code DEGRADED} if the node is ready, but a group with partitions is not
+ *     healthy. Spring leaves that status out of an aggregate, so the node keeps its traffic
  */
 record NodeHealth(String status, Map<String, Object> details) {
     private static final int STATUS_SECONDS = 2;
+    private static final String STATE = "state";
+    private static final String HEALTHY = "healthy";
 
     /** Blocks for five seconds at most. */
     static NodeHealth of(ReplicaHost<?, ?> host) {
@@ -29,22 +35,51 @@ record NodeHealth(String status, Map<String, Object> details) {
         host.groups().forEach(group -> asked.put(group.name(), details(group)));
         Map<String, Object> groups = new LinkedHashMap<>();
         asked.forEach((name, details) -> groups.put(name, details.join()));
-        boolean failed =
-                host.groups().stream()
-                        .anyMatch(group -> group.serving() instanceof ServingState.Poisoned);
+        boolean failed = host.groups().stream().anyMatch(NodeHealth::hasFailed);
+        boolean healthy =
+                asked.values().stream()
+                        .allMatch(own -> own.join().getOrDefault(STATE, HEALTHY).equals(HEALTHY));
         Readiness now = readiness.join();
-        String status = failed ? "DOWN" : now.ready() ? "UP" : "OUT_OF_SERVICE";
+        String status =
+                failed ? "DOWN" : !now.ready() ? "OUT_OF_SERVICE" : healthy ? "UP" : "DEGRADED";
         return new NodeHealth(
                 status, new TreeMap<>(Map.of("reason", now.reason(), "groups", groups)));
     }
 
+    private static boolean hasFailed(HostedGroup<?, ?> group) {
+        return group.serving() instanceof ServingState.Poisoned
+                || group.partitions()
+                        .flatMap(all -> all.current().flatMap(NodePartitions::failure))
+                        .isPresent();
+    }
+
     private static CompletableFuture<Map<String, Object>> details(HostedGroup<?, ?> group) {
         Map<String, Object> unknown = Map.of("role", ReplicaRole.UNKNOWN.label());
-        return group.current()
-                .map(handle -> handle.status().thenApply(NodeHealth::details).toCompletableFuture())
-                .orElse(CompletableFuture.completedFuture(unknown))
+        CompletableFuture<Map<String, Object>> own =
+                group.current()
+                        .map(here -> here.status().thenApply(NodeHealth::details))
+                        .orElse(CompletableFuture.completedFuture(unknown))
+                        .toCompletableFuture()
+                        .exceptionally(stopping -> unknown)
+                        .completeOnTimeout(unknown, STATUS_SECONDS, TimeUnit.SECONDS);
+        return group.partitions()
+                .map(all -> own.thenCombine(ofPartitions(all), NodeHealth::merged))
+                .orElse(own);
+    }
+
+    private static CompletableFuture<Map<String, Object>> ofPartitions(HostedPartitions<?, ?> all) {
+        Map<String, Object> unknown = Map.of(STATE, "unknown");
+        return PartitionsStatus.of(all)
+                .thenApply(PartitionsStatus::details)
+                .toCompletableFuture()
                 .exceptionally(stopping -> unknown)
-                .completeOnTimeout(unknown, STATUS_SECONDS, TimeUnit.SECONDS);
+                .completeOnTimeout(unknown, 2L * STATUS_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static Map<String, Object> merged(Map<String, Object> own, Map<String, Object> whole) {
+        Map<String, Object> details = new LinkedHashMap<>(whole);
+        own.forEach(details::putIfAbsent);
+        return details;
     }
 
     private static Map<String, Object> details(ReplicaStatus status) {

@@ -22,6 +22,7 @@ final class LeaderCheck {
     static boolean isNeeded(HttpRequest request) {
         return !request.isRead()
                 && !request.has("Ringfence-Session")
+                && !request.path().startsWith("/v1/outboxes")
                 && !request.path().startsWith("/v1/sessions")
                 && !request.path().startsWith("/v1/timestamps");
     }

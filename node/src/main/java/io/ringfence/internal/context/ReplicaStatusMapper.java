@@ -168,10 +168,14 @@ public final class ReplicaStatusMapper {
 
     /** The status of a replica that has never reported to this node. */
     public ReplicaStatus unknown(ReplicaId replica) {
-        boolean own = replica.equals(shared.replica());
+        return unknown(replica.equals(shared.replica()) ? node : "", shared.group(), replica);
+    }
+
+    /** {@code node} is empty if that is unknown too. */
+    public static ReplicaStatus unknown(String node, String group, ReplicaId replica) {
         return new ReplicaStatus(
-                own ? node : "",
-                shared.group(),
+                node,
+                group,
                 Optional.empty(),
                 replica.name(),
                 ReplicaRole.UNKNOWN.label(),

@@ -87,6 +87,11 @@ public record GroupNodes(
         return "ringfence-" + group;
     }
 
+    /** What precedes the names of the group's actors on the node at that address. */
+    public static String pathOf(String address, String group) {
+        return address + "/system/" + nameOf(group) + "/";
+    }
+
     /** Uses {@code Cluster.state}, which is cheap but may be slightly stale. */
     public static GroupNodes of(ActorSystem<?> system, GroupContext shared) {
         return of(Cluster.get(system).state(), system, shared);
@@ -179,7 +184,7 @@ public record GroupNodes(
     }
 
     private static Node node(ActorRefResolver resolver, String address, GroupContext shared) {
-        String base = address + "/system/" + nameOf(shared.group()) + "/";
+        String base = pathOf(address, shared.group());
         return new Node(
                 address,
                 resolver.resolveActorRef(base + REPLICA),

@@ -19,6 +19,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
@@ -189,6 +190,24 @@ public final class NodePartitions<C, R> {
         return calls;
     }
 
+    public GroupHandle<?, ?> tableHandle() {
+        return host.table().handle();
+    }
+
+    public PartitionStatuses statuses() {
+        return new PartitionStatuses(host, this::view);
+    }
+
+    /** Why a replica on this node has failed for good, so that only a restart helps. */
+    public Optional<String> failure() {
+        for (RunningReplica<C, R> each : replicas.running().values()) {
+            if (each.handle().serving() instanceof ServingState.Poisoned failed) {
+                return Optional.of(each.shared().group() + ": " + failed.cause());
+            }
+        }
+        return Optional.empty();
+    }
+
     public PartitionsView view() {
         return new PartitionsView(table.newest(), reports.all(), presence.up());
     }
@@ -309,12 +328,7 @@ public final class NodePartitions<C, R> {
 
     private CompletionStage<Outcome<List<EntryId>>> markWhenQuiet(long pause, Deadline end) {
         if (view().isQuiet(pause)) {
-            return PartitionRouter.all(
-                            host.count(),
-                            p ->
-                                    router.partition(p)
-                                            .requester()
-                                            .requestRaw(ClientRequest.Kind.MARK, end.left()))
+            return PartitionRouter.all(host.count(), p -> mark(p, end.left()))
                     .thenApply(this::entries);
         }
         if (end.isOver() || table.newest().pause() != pause) {
@@ -325,6 +339,11 @@ public final class NodePartitions<C, R> {
         }
         return CompletableFuture.runAsync(() -> {}, AFTER_A_PAUSE)
                 .thenCompose(waited -> markWhenQuiet(pause, end));
+    }
+
+    /** Makes the replicas of one partition take a snapshot. */
+    public CompletionStage<Outcome<EntryId>> mark(int partition, Duration within) {
+        return router.partition(partition).requester().requestRaw(ClientRequest.Kind.MARK, within);
     }
 
     private Outcome<List<EntryId>> entries(List<Outcome<EntryId>> marks) {

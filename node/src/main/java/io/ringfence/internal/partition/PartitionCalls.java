@@ -37,6 +37,8 @@ public final class PartitionCalls {
 
     private static final Map<String, Operation> OPERATIONS =
             Map.of(
+                    OperatorCall.NAME,
+                    OperatorCall::serve,
                     PartitionsInspector.OPERATION,
                     PartitionsInspector::serve,
                     "transfer",

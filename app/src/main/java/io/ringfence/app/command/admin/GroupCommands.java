@@ -1,6 +1,9 @@
 package io.ringfence.app.command.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
@@ -9,7 +12,6 @@ import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.machines.TimestampCommand;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.ArgGroup;
@@ -32,12 +34,32 @@ public final class GroupCommands {
             JsonNode health = sendForJson(client().request("/health/ready"));
             String warning = Table.plain(health.path("warning").asText(""));
             long epoch = health.path("epoch").asLong();
+            JsonNode whole = ofPartitions();
+            if (whole.isObject()) {
+                return printResult(
+                        ((ObjectNode) health).set("health", whole),
+                        "%s is ready, and the group is %s: %s"
+                                .formatted(
+                                        client().url(),
+                                        Table.plain(whole.path("state").asText()),
+                                        String.join(
+                                                System.lineSeparator(),
+                                                PartitionsStatusLines.summary(whole))));
+            }
             return printResult(
                     health,
                     warning.isEmpty()
                             ? "%s is healthy, in epoch %d".formatted(client().url(), epoch)
                             : "%s serves in epoch %d, but %s"
                                     .formatted(client().url(), epoch, warning));
+        }
+
+        /** The health of a group with partitions; missing for any other group. */
+        private JsonNode ofPartitions() {
+            return client().outcomeOf(client().request("/v1/partitions"))
+                    .response()
+                    .map(response -> Json.problem(response.body()).path("health"))
+                    .orElse(MissingNode.getInstance());
         }
     }
 
@@ -53,27 +75,53 @@ public final class GroupCommands {
         private static final long POLL_MILLIS = 200;
         private static final long UNRESPONSIVE_MILLIS = 5_000;
 
+        private Console.Progress progress;
+
         @Override
         public Integer call() throws InterruptedException {
-            JsonNode at = sendForJson(client().request("/v1/snapshot").as("POST"));
-            long index = at.path("index").asLong();
-            await(index);
-            return printResult(
-                    at,
-                    "snapshot at epoch %d, index %d".formatted(at.path("epoch").asLong(), index));
+            PartitionResults marks =
+                    PartitionResults.of(this, client().request("/v1/snapshot").as("POST"));
+            await(marks.json());
+            return marks.print(taken(marks.json()), Snapshot::taken);
         }
 
-        private void await(long index) throws InterruptedException {
+        private static String taken(JsonNode at) {
+            return "snapshot at epoch %d, index %d"
+                    .formatted(at.path("epoch").asLong(), at.path("index").asLong());
+        }
+
+        private void await(JsonNode marks) throws InterruptedException {
             long startNanos = System.nanoTime();
-            while (!isTaken(sendForJson(client().request("/v1/cluster")), index)) {
+            while (!areTaken(sendForJson(client().request("/v1/cluster")), marks)) {
                 if (System.nanoTime() - startNanos > WRITE_TIMEOUT.toNanos()) {
                     throw new CommandFailure(
                             Exit.UNKNOWN,
-                            "the snapshot at index %d is incomplete after %d minutes: run status"
-                                    .formatted(index, WRITE_TIMEOUT.toMinutes()));
+                            "the snapshot is incomplete after %d minutes: run status"
+                                    .formatted(WRITE_TIMEOUT.toMinutes()));
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
+        }
+
+        private boolean areTaken(JsonNode cluster, JsonNode marks) {
+            if (!marks.has("partitions")) return isTaken(cluster, marks.path("index").asLong());
+            int taken = 0;
+            for (JsonNode mark : marks.path("partitions")) {
+                JsonNode partition =
+                        cluster.path("partitions").path(mark.path("partition").asInt());
+                try {
+                    if (!mark.has("index") || isTaken(partition, mark.path("index").asLong())) {
+                        taken++;
+                    }
+                } catch (CommandFailure e) {
+                    throw new CommandFailure(
+                            e.exit(), mark.path("name").asText() + " on " + e.getMessage());
+                }
+            }
+            int all = marks.path("partitions").size();
+            if (progress == null) progress = console.progress("partitions written", all);
+            progress.at(taken);
+            return taken == all;
         }
 
         /**
@@ -139,13 +187,15 @@ public final class GroupCommands {
     /** A command that changes the leadership, and prints the resulting leader. */
     private abstract static class Leadership extends ClientCommand {
         final int move(HttpRequest request) {
-            JsonNode now = requestMove(request);
-            if (!now.has("partitions")) return printResult(now, leads(now));
-            List<String> lines = new ArrayList<>();
-            now.path("partitions")
-                    .forEach(p -> lines.add(p.path("name").asText() + ": " + leads(p)));
-            if (lines.isEmpty()) lines.add("the node has no replica of a partition");
-            return printResult(now, String.join(System.lineSeparator(), lines));
+            PartitionResults moved = requestMove(request);
+            JsonNode now = moved.json();
+            return moved.print(
+                    now.has("partitions") ? "the node has no replica of a partition" : leads(now),
+                    this::ofPartition);
+        }
+
+        String ofPartition(JsonNode result) {
+            return leads(result);
         }
 
         private static String leads(JsonNode now) {
@@ -156,9 +206,9 @@ public final class GroupCommands {
         }
 
         /** On failure, reports a lost quorum, which may be why no other replica can lead. */
-        private JsonNode requestMove(HttpRequest request) {
+        private PartitionResults requestMove(HttpRequest request) {
             try {
-                return sendForJson(request);
+                return PartitionResults.of(this, request);
             } catch (CommandFailure e) {
                 String reason = client().noQuorum().orElse(e.getMessage());
                 throw new CommandFailure(e.exit(), reason);
@@ -190,6 +240,11 @@ public final class GroupCommands {
         @Override
         public Integer call() {
             return move(client().request("/v1/leader/step-down").as("POST"));
+        }
+
+        @Override
+        String ofPartition(JsonNode result) {
+            return "the leader of epoch " + result.path("epoch").asLong() + " steps down";
         }
     }
 

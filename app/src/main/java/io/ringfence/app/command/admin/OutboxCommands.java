@@ -9,8 +9,10 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
+import io.ringfence.internal.client.HttpRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,25 +27,21 @@ public final class OutboxCommands {
         List<String> lines = new ArrayList<>();
         for (JsonNode each : outboxes) {
             if (each.path("problem").isTextual()) {
-                lines.add(
-                        Table.plain(
-                                "outbox "
-                                        + each.path("name").asText()
-                                        + ": "
-                                        + each.path("problem").asText()));
+                lines.add(Table.plain(title(each) + ": " + each.path("problem").asText()));
             }
             long dead = each.path("deadLetters").asLong();
-            if (dead > 0) {
-                lines.add(
-                        Table.plain(
-                                "outbox "
-                                        + each.path("name").asText()
-                                        + ": "
-                                        + dead
-                                        + (dead == 1 ? " dead letter" : " dead letters")));
-            }
+            if (dead > 0) lines.add(Table.plain(title(each) + ": " + deadLetters(dead)));
         }
         return lines;
+    }
+
+    private static String deadLetters(long count) {
+        return count + (count == 1 ? " dead letter" : " dead letters");
+    }
+
+    private static String title(JsonNode outbox) {
+        String partition = outbox.has("group") ? " of " + outbox.path("group").asText() : "";
+        return "outbox " + outbox.path("name").asText() + partition;
     }
 
     /** One line for each leader task that has not returned after its epoch. */
@@ -66,41 +64,73 @@ public final class OutboxCommands {
                 + (position.isNumber() ? "." + position.asInt() : "");
     }
 
+    /** A command for the outboxes of a group, which covers all its partitions or one. */
+    abstract static class OutboxCommand extends ClientCommand {
+        @Option(
+                names = "--partition",
+                paramLabel = "N",
+                description =
+                        "Only this partition of the group, such as 17 or accounts-17. Needed with"
+                                + " the id of an event, because each partition has its own ids.")
+        private String partition;
+
+        final HttpRequest request(String path) {
+            HttpRequest request = client().request("/v1/outboxes" + path);
+            return partition == null
+                    ? request
+                    : request.query("partition=" + NodeCalls.escaped(partition));
+        }
+
+        final PartitionResults post(String path) {
+            return PartitionResults.of(this, request(path).as("POST"));
+        }
+    }
+
     @Command(
             name = "list",
             description =
                     "Lists the outboxes that contain events or have a handler, with their last"
                             + " errors.")
-    public static final class ListAll extends ClientCommand {
+    public static final class ListAll extends OutboxCommand {
         @Override
         public Integer call() {
-            JsonNode response = sendForJson(client().request("/v1/outboxes"));
+            JsonNode response = sendForJson(request(""));
             JsonNode outboxes = response.path("outboxes");
-            if (outboxes.isEmpty()) {
-                return printResult(response, "no outbox contains events or has a handler");
+            List<String> silent = new ArrayList<>();
+            for (JsonNode each : response.path("unanswered")) {
+                silent.add(each.path("name").asText() + " (" + each.path("reason").asText() + ")");
             }
-            Table table =
-                    new Table(
-                            text("OUTBOX"),
-                            number("EVENTS"),
-                            number("BYTES"),
-                            number("NEXT"),
-                            number("WAITING"),
-                            number("CALL"));
+            List<String> lines = new ArrayList<>();
+            if (!outboxes.isEmpty()) lines.addAll(table(outboxes).lines());
+            else if (silent.isEmpty()) lines.add("no outbox contains events or has a handler");
+            lines.addAll(problems(outboxes));
+            printResult(response, String.join(System.lineSeparator(), lines));
+            if (silent.isEmpty()) return Exit.OK;
+            throw new CommandFailure(
+                    Exit.REJECTED,
+                    Table.plain("these partitions did not answer: " + String.join(", ", silent)));
+        }
+
+        private static Table table(JsonNode outboxes) {
+            boolean partitioned = outboxes.path(0).has("group");
+            List<Table.Column> columns = new ArrayList<>(List.of(text("OUTBOX")));
+            if (partitioned) columns.add(text("PARTITION"));
+            Stream.of("EVENTS", "BYTES", "NEXT", "WAITING", "CALL")
+                    .forEach(heading -> columns.add(number(heading)));
+            Table table = new Table(columns.toArray(Table.Column[]::new));
             for (JsonNode each : outboxes) {
                 JsonNode call = each.path("callAgeMillis");
                 boolean waiting = each.path("oldest").isObject();
-                table.row(
-                        each.path("name").asText(),
-                        each.path("events").asLong(),
-                        each.path("bytes").asLong(),
-                        waiting ? next(each) : "-",
-                        waiting ? each.path("ageMillis").asLong() / 1000 + " s" : "-",
-                        call.isNumber() ? call.asLong() / 1000 + " s" : "-");
+                List<Object> cells = new ArrayList<>(List.of(each.path("name").asText()));
+                if (partitioned) cells.add(each.path("group").asText());
+                cells.add(each.path("events").asLong());
+                cells.add(each.path("bytes").asLong());
+                cells.add(waiting ? next(each) : "-");
+                cells.add(waiting ? each.path("ageMillis").asLong() / 1000 + " s" : "-");
+                cells.add(call.isNumber() ? call.asLong() / 1000 + " s" : "-");
+                table.row(cells.toArray());
             }
-            List<String> lines = new ArrayList<>(table.lines());
-            lines.addAll(problems(outboxes));
-            return printResult(response, String.join(System.lineSeparator(), lines));
+            return table;
         }
     }
 
@@ -108,7 +138,7 @@ public final class OutboxCommands {
             name = "skip",
             description =
                     "Removes events from an outbox without delivering them. This cannot be undone.")
-    public static final class Skip extends ClientCommand {
+    public static final class Skip extends OutboxCommand {
         @Parameters(paramLabel = "OUTBOX", description = "The name of the outbox.")
         private String name;
 
@@ -123,13 +153,9 @@ public final class OutboxCommands {
 
         @Override
         public Integer call() {
-            String path =
-                    "/v1/outboxes/"
-                            + NodeCalls.escaped(name)
-                            + "/skip?up-to="
-                            + NodeCalls.escaped(upTo);
+            String path = "/" + NodeCalls.escaped(name) + "/skip?up-to=" + NodeCalls.escaped(upTo);
             return printResult(
-                    sendForJson(client().request(path).as("POST")),
+                    post(path).json(),
                     "skipped the events of "
                             + name
                             + " up to "
@@ -141,23 +167,41 @@ public final class OutboxCommands {
     @Command(
             name = "accept",
             description =
-                    "Resumes an outbox that has stopped at a gap in its read model, or at the"
-                            + " position of another group. Lost events stay lost.")
-    public static final class Accept extends ClientCommand {
-        @Parameters(paramLabel = "OUTBOX", description = "The name of the outbox.")
+                    "Resumes an outbox that has stopped at a gap in its read model or its messages,"
+                            + " or at the position of another group. Lost events stay lost.")
+    public static final class Accept extends OutboxCommand {
+        @Parameters(arity = "0..1", paramLabel = "OUTBOX", description = "The name of the outbox.")
         private String name;
+
+        @Option(
+                names = "--all",
+                description =
+                        "Every outbox that has stopped, and every gap in the messages between"
+                                + " partitions. It is no error if there is none.")
+        private boolean all;
 
         @Override
         public Integer call() {
-            String path = "/v1/outboxes/" + NodeCalls.escaped(name) + "/accept";
-            return printResult(
-                    sendForJson(client().request(path).as("POST")),
-                    "accepted the position of " + name + "; delivery continues");
+            if (all == (name != null)) {
+                throw new CommandFailure(Exit.USAGE, "give either the name of an outbox or --all");
+            }
+            PartitionResults results = post((all ? "" : "/" + NodeCalls.escaped(name)) + "/accept");
+            return results.print(all ? accepted(results.json()) : accepted(name), Accept::accepted);
+        }
+
+        private static String accepted(JsonNode result) {
+            List<String> names = new ArrayList<>();
+            result.path("changed").fieldNames().forEachRemaining(names::add);
+            return names.isEmpty() ? "nothing to accept" : accepted(String.join(", ", names));
+        }
+
+        private static String accepted(String names) {
+            return "accepted the position of " + Table.plain(names) + "; delivery continues";
         }
     }
 
     /** Changes one dead letter, or all of an outbox. */
-    abstract static class DeadLetterCommand extends ClientCommand {
+    abstract static class DeadLetterCommand extends OutboxCommand {
         @Parameters(index = "0", paramLabel = "OUTBOX", description = "The name of the outbox.")
         private String name;
 
@@ -178,17 +222,18 @@ public final class OutboxCommands {
                         Exit.USAGE, "give either the id of a dead letter or --all");
             }
             String path =
-                    "/v1/outboxes/%s/dead-letters/%s?%s"
+                    "/%s/dead-letters/%s?%s"
                             .formatted(
                                     NodeCalls.escaped(name),
                                     action,
                                     all ? "all=true" : "event=" + NodeCalls.escaped(event));
-            return printResult(
-                    sendForJson(client().request(path).as("POST")),
-                    done
-                            + (all ? " all dead letters" : " the dead letter " + event)
-                            + " of "
-                            + name);
+            String which = all ? " all dead letters" : " the dead letter " + event;
+            return post(path).print(done + which + " of " + name, each -> changed(done, each));
+        }
+
+        private String changed(String done, JsonNode partition) {
+            long count = partition.path("changed").path(name).asLong();
+            return count == 0 ? "no dead letters" : done + " " + deadLetters(count);
         }
     }
 

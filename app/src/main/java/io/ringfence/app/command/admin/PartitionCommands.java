@@ -92,7 +92,8 @@ public final class PartitionCommands {
             JsonNode all = send(client(), client().request("/v1/partitions" + query));
             List<String> lines = new ArrayList<>();
             if (key == null) {
-                lines.addAll(List.of(all.path("health").path("summary").asText(), ""));
+                lines.addAll(PartitionsStatusLines.summary(all.path("health")));
+                lines.add("");
                 lines.addAll(nodes(all.path("nodes")).lines());
                 lines.add("");
             }

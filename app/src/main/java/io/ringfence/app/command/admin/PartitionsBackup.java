@@ -70,7 +70,11 @@ record PartitionsBackup(BackupCommand command, Path directory) {
                         saved.stream().map(each -> each.chunks().digest()).toList());
         Optional<String> conflicts = set.conflicts();
         if (conflicts.isPresent()) {
-            throw new IOException("the snapshots are of different moments: " + conflicts.get());
+            throw new IOException(
+                    "the snapshots are of different moments: "
+                            + conflicts.get()
+                            + ". If a recovery has lost these messages, accept that with ringfence"
+                            + " outbox accept --all");
         }
         set.writeManifest();
         long bytes = saved.stream().mapToLong(each -> each.chunks().bytes()).sum();

@@ -63,6 +63,20 @@ public final class StatusCommand extends ClientCommand {
     }
 
     public static List<String> lines(JsonNode cluster) {
+        boolean partitioned = cluster.has("partitions");
+        List<String> lines = partitioned ? PartitionsStatusLines.of(cluster) : replicas(cluster);
+        for (JsonNode r : cluster.path("replicas")) heap(r.path("heap")).ifPresent(lines::add);
+        lines.addAll(clocks(cluster.path("clock")));
+        String versions = cluster.path("rules").path("summary").asText("");
+        if (!versions.isEmpty()) lines.add(versions);
+        NodeCalls.noQuorum(cluster)
+                .filter(message -> !partitioned)
+                .filter(message -> lines.stream().noneMatch(line -> line.contains(message)))
+                .ifPresent(lines::add);
+        return lines;
+    }
+
+    private static List<String> replicas(JsonNode cluster) {
         JsonNode replicas = cluster.path("replicas");
         long commit = 0;
         for (JsonNode r : replicas) commit = Math.max(commit, r.path("commitIndex").asLong());
@@ -86,13 +100,6 @@ public final class StatusCommand extends ClientCommand {
         for (JsonNode r : replicas) {
             for (String remark : remarks(r)) lines.add(r.path("replica").asText() + ": " + remark);
         }
-        for (JsonNode r : replicas) heap(r.path("heap")).ifPresent(lines::add);
-        lines.addAll(clocks(cluster.path("clock")));
-        String versions = cluster.path("rules").path("summary").asText("");
-        if (!versions.isEmpty()) lines.add(versions);
-        NodeCalls.noQuorum(cluster)
-                .filter(message -> lines.stream().noneMatch(line -> line.contains(message)))
-                .ifPresent(lines::add);
         return lines;
     }
 
@@ -136,7 +143,7 @@ public final class StatusCommand extends ClientCommand {
         return Instant.ofEpochMilli(millis.asLong()).truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private static List<String> remarks(JsonNode r) {
+    static List<String> remarks(JsonNode r) {
         List<String> remarks = new ArrayList<>();
         String reason = r.path("serving").path("reason").asText("");
         if (!reason.isEmpty()) remarks.add(reason);
@@ -193,7 +200,7 @@ public final class StatusCommand extends ClientCommand {
     }
 
     /** An unreachable or stale leader is shown as "was leader". */
-    private static String role(JsonNode r, long leaderEpoch) {
+    static String role(JsonNode r, long leaderEpoch) {
         boolean past = !isReachable(r) || r.path("term").asLong() < leaderEpoch;
         if (isLeader(r) && past) return "was leader";
         String role = r.path("role").asText();

@@ -19,12 +19,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -50,19 +52,28 @@ public final class NodeCalls {
     /** The number of concurrent requests; more do not increase the throughput. */
     private static final int CONCURRENCY = 16;
 
+    /** A replica may move while a request follows it. */
+    private static final int REDIRECTS_MAX = 3;
+
+    private final ClientOptions options;
     private final Nodes nodes;
     private final Duration timeout;
     private final NodeHttp http;
     private final Requester requester;
+    private final Map<URI, NodeCalls> redirected = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor threads =
             new ThreadPoolExecutor(
                     CONCURRENCY, CONCURRENCY, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+
+    /** Those to which the last request was redirected, or else these. */
+    private volatile NodeCalls responder = this;
 
     NodeCalls(ClientOptions options) {
         this(options, options.urls);
     }
 
     public NodeCalls(ClientOptions options, List<URI> urls) {
+        this.options = options;
         this.nodes = new Nodes(urls);
         this.timeout = Durations.parse(options.timeout);
         boolean tls = urls.stream().anyMatch(url -> url.getScheme().equals("https"));
@@ -101,7 +112,7 @@ public final class NodeCalls {
 
     /** The node that responded last. */
     public URI url() {
-        return requester.lastResponder();
+        return responder.requester.lastResponder();
     }
 
     /**
@@ -129,9 +140,19 @@ public final class NodeCalls {
         return requireServed(request, outcomeOf(request));
     }
 
-    /** Returns the outcome, whatever it is. */
+    /** Returns the outcome, whatever it is. Follows a node without a replica of a partition. */
     public Result outcomeOf(HttpRequest request) {
-        return requester.send(Request.of(request), timeout);
+        NodeCalls calls = this;
+        for (int followed = 0; ; followed++) {
+            Result result = calls.requester.send(Request.of(request), timeout);
+            URI from = calls.requester.lastResponder();
+            responder = calls;
+            Optional<URI> next = result.response().flatMap(moved -> Redirects.target(from, moved));
+            if (next.isEmpty() || followed == REDIRECTS_MAX) return result;
+            calls =
+                    redirected.computeIfAbsent(
+                            next.get(), to -> new NodeCalls(options, List.of(to)));
+        }
     }
 
     /**
@@ -223,7 +244,7 @@ public final class NodeCalls {
 
     /** Opens a streaming response. */
     public HttpStream open(HttpRequest request) throws IOException {
-        return http.open(url(), withTimeout(request), timeout.plus(GRACE));
+        return responder.http.open(url(), withTimeout(request), timeout.plus(GRACE));
     }
 
     private HttpRequest withTimeout(HttpRequest request) {
@@ -274,7 +295,8 @@ public final class NodeCalls {
     /** A message if that node reports that the group has no quorum. */
     public Optional<String> noQuorumAt(URI node) {
         try {
-            HttpResponse cluster = http.send(node, request("/v1/cluster"), QUORUM_CHECK_TIMEOUT);
+            HttpResponse cluster =
+                    responder.http.send(node, request("/v1/cluster"), QUORUM_CHECK_TIMEOUT);
             return cluster.isOk() ? noQuorum(Json.of(cluster)) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();

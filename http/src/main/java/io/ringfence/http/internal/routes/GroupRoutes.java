@@ -15,6 +15,7 @@ import io.ringfence.http.internal.token.Right;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Assembles the routes of one group. */
@@ -35,7 +36,11 @@ public final class GroupRoutes {
             List<String> names,
             NodeMetrics metrics) {
         return addOperators(
-                settings, group, new StatusRoutes(group, names, false), metrics, new Routes(name));
+                settings,
+                group,
+                new StatusRoutes(group, names, Optional.empty()),
+                metrics,
+                new Routes(name));
     }
 
     /** Like {@link #forOperators}, with the given status. */
@@ -48,7 +53,7 @@ public final class GroupRoutes {
         new BackupRoutes(settings, group).addTo(routes);
         new LeaderRoutes(settings, group).addTo(routes);
         new MembersRoutes(settings, group).addTo(routes);
-        new OutboxRoutes(settings, group).addTo(routes);
+        new OutboxRoutes(new OutboxRoutes.OfGroup(settings, group)).addTo(routes);
         new InspectorRoutes(group).addTo(routes);
         status.addTo(routes);
         PageRoutes.addTo(routes);

@@ -1,9 +1,12 @@
 package io.ringfence.http.internal.routes;
 
+import io.ringfence.GroupHandle;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.PercentEncoding;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
@@ -12,90 +15,129 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.status.StatusJson;
-import io.ringfence.protocol.EntryId;
+import io.ringfence.internal.partition.OperatorCall;
+import io.ringfence.internal.partition.OperatorCall.Action;
+import io.ringfence.internal.partition.OutboxChange;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * {@code /v1/outboxes}: the outboxes as the leader sees them, and the commands that resume them.
  */
-record OutboxRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
+record OutboxRoutes(Outboxes outboxes) {
+
     /** An entry, an event, or the key of an event. */
     private static final Pattern UP_TO =
-            Pattern.compile(
-                    "([1-9]\\d{0,17})/([1-9]\\d{0,17})(?:\\.(\\d{1,9})(?:-[0-9a-f]{16})?)?");
+            Pattern.compile("[1-9]\\d{0,17}/[1-9]\\d{0,17}(\\.\\d{1,9}(-[0-9a-f]{16})?)?");
 
-    private static final String DEAD_LETTERS = "/v1/outboxes/" + Routes.NAME + "/dead-letters";
+    private static final String OUTBOX = "/v1/outboxes/" + Routes.NAME;
 
-    private interface DeadLetterChange {
-        CompletionStage<Outcome<EntryId>> apply(
-                String outbox, Optional<String> event, Duration within);
+    /** The outboxes of one group, or those of all its partitions. */
+    interface Outboxes {
+        CompletionStage<Response> list(Request request);
+
+        CompletionStage<Response> change(Request request, OperatorCall call);
+
+        CompletionStage<Response> acceptAll(Request request);
     }
 
     void addTo(Routes routes) {
-        routes.on("GET", "/v1/outboxes", Access.STATUS, this::list)
-                .on("POST", "/v1/outboxes/" + Routes.NAME + "/skip", Access.OPERATE, this::skip)
-                .on("POST", "/v1/outboxes/" + Routes.NAME + "/accept", Access.OPERATE, this::accept)
+        routes.on("GET", "/v1/outboxes", Access.STATUS, outboxes::list)
+                .on("POST", "/v1/outboxes/accept", Access.OPERATE, outboxes::acceptAll)
+                .on("POST", OUTBOX + "/skip", Access.OPERATE, this::skip)
                 .on(
                         "POST",
-                        DEAD_LETTERS + "/retry",
+                        OUTBOX + "/accept",
                         Access.OPERATE,
-                        (request, name) ->
-                                change(request, name, group.toLeader()::retryDeadLetters))
+                        (request, name) -> change(request, Action.ACCEPT, name, Optional.empty()))
                 .on(
                         "POST",
-                        DEAD_LETTERS + "/drop",
+                        OUTBOX + "/dead-letters/retry",
                         Access.OPERATE,
-                        (request, name) ->
-                                change(request, name, group.toLeader()::dropDeadLetters));
-    }
-
-    private CompletionStage<Response> list(Request request) {
-        Duration within = Requests.timeout(request, settings);
-        return Outcomes.toResponse(
-                Outcomes.withTimeout(group.toLeader().outboxes(within), within),
-                done -> Json.response(200, Map.of("outboxes", StatusJson.outboxes(done.result()))));
+                        (request, name) -> change(request, Action.RETRY, name, event(request)))
+                .on(
+                        "POST",
+                        OUTBOX + "/dead-letters/drop",
+                        Access.OPERATE,
+                        (request, name) -> change(request, Action.DROP, name, event(request)));
     }
 
     private CompletionStage<Response> skip(Request request, String encoded) {
-        Duration within = Requests.timeout(request, settings);
-        String name = PercentEncoding.decode("outbox", encoded);
-        Matcher upTo = UP_TO.matcher(request.query("up-to").orElse(""));
-        if (!upTo.matches()) {
+        Optional<String> upTo = request.query("up-to").filter(UP_TO.asMatchPredicate());
+        if (upTo.isEmpty()) {
             throw Refusal.badRequest(
                     "up-to must be the id of an entry, such as 3/1207, or of an event, such as"
                             + " 3/1207.1");
         }
-        EntryId last = EntryId.of(Long.parseLong(upTo.group(1)), Long.parseLong(upTo.group(2)));
-        int position = upTo.group(3) == null ? Integer.MAX_VALUE : Integer.parseInt(upTo.group(3));
-        return respond(group.toLeader().skip(name, last, position, within), within);
-    }
-
-    private CompletionStage<Response> accept(Request request, String encoded) {
-        Duration within = Requests.timeout(request, settings);
-        String name = PercentEncoding.decode("outbox", encoded);
-        return respond(group.toLeader().acceptPosition(name, within), within);
+        return change(request, Action.SKIP, encoded, upTo);
     }
 
     /** All dead letters have to be asked for, so that a missing parameter drops none. */
-    private CompletionStage<Response> change(
-            Request request, String encoded, DeadLetterChange change) {
-        Duration within = Requests.timeout(request, settings);
+    private static Optional<String> event(Request request) {
         Optional<String> event = request.query("event");
         if (event.isPresent() == request.query("all").equals(Optional.of("true"))) {
             throw Refusal.badRequest(
                     "give either one dead letter, such as event=3/1207.0, or all=true");
         }
-        return respond(
-                change.apply(PercentEncoding.decode("outbox", encoded), event, within), within);
+        return event;
     }
 
-    private static CompletionStage<Response> respond(
-            CompletionStage<Outcome<EntryId>> outcome, Duration within) {
-        return Outcomes.toResponse(Outcomes.withTimeout(outcome, within), Outcomes::entry);
+    private CompletionStage<Response> change(
+            Request request, Action action, String encoded, Optional<String> event) {
+        String outbox = PercentEncoding.decode("outbox", encoded);
+        return outboxes.change(request, new OperatorCall(action, outbox, event));
+    }
+
+    /** The result of an {@link OutboxChange}, without the outboxes that needed nothing. */
+    static JsonObject changed(Map<String, Long> counts) {
+        Map<String, Long> changed = new TreeMap<>(counts);
+        changed.values().removeIf(count -> count == 0);
+        return JsonObject.with("changed", changed);
+    }
+
+    /** The outboxes of a group without partitions, or of one partition. */
+    record OfGroup(HttpSettings settings, OperatedGroup<?, ?> group) implements Outboxes {
+
+        @Override
+        public CompletionStage<Response> list(Request request) {
+            Duration within = Requests.timeout(request, settings);
+            return Outcomes.toResponse(
+                    Outcomes.withTimeout(toLeader(request).outboxes(within), within),
+                    done ->
+                            Json.response(
+                                    200, Map.of("outboxes", StatusJson.outboxes(done.result()))));
+        }
+
+        @Override
+        public CompletionStage<Response> change(Request request, OperatorCall call) {
+            Duration within = Requests.timeout(request, settings);
+            return Outcomes.toResponse(
+                    Outcomes.withTimeout(call.run(toLeader(request), within), within),
+                    Outcomes::entry);
+        }
+
+        @Override
+        public CompletionStage<Response> acceptAll(Request request) {
+            Deadline end = Deadline.after(Requests.timeout(request, settings));
+            GroupHandle<?, ?> handle = toLeader(request);
+            CompletionStage<Outcome<Map<String, Long>>> accepted =
+                    OutboxChange.ACCEPT_ALL.apply(
+                            handle.outboxes(end.left()),
+                            name -> handle.acceptPosition(name, end.left()));
+            return Outcomes.toResponse(
+                    Outcomes.withTimeout(accepted, end.timeout()),
+                    done -> Json.response(200, changed(done.result())));
+        }
+
+        /** A request that is meant for another partition must not hit this one's events. */
+        private GroupHandle<?, ?> toLeader(Request request) {
+            if (request.query("partition").isEmpty()) return group.toLeader();
+            throw Refusal.badRequest(
+                    "a partition can be named only at the address of a group with partitions");
+        }
     }
 }

@@ -2,11 +2,11 @@ package io.ringfence.http.internal.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.HostedPartitions;
+import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
-import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
@@ -15,39 +15,94 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.status.PartitionsJson;
+import io.ringfence.http.internal.status.PartitionsStatus;
+import io.ringfence.http.internal.status.StatusRoutes;
 import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.partition.OperatorCall;
+import io.ringfence.internal.partition.OperatorCall.Action;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /** {@code /v1/partitions}: shows the placement, drains a node, and prepares a backup. */
 public record PartitionRoutes(HttpSettings settings, String group, HostedPartitions<?, ?> hosted) {
     private static final Body.Limit BODY = Body.Limit.of("a drain request", 4 * 1024);
 
-    /** Adds these to the routes of the placement table. */
+    /** Adds these to the routes of the placement table, and makes those cover all partitions. */
     public void addTo(Routes routes) {
         routes.on("GET", "/v1/partitions", Access.STATUS, this::show)
                 .on("POST", "/v1/partitions/drain", Access.OPERATE, this::drain)
                 .on("POST", "/v1/partitions/snapshot", Access.OPERATE, this::snapshot)
                 .on("GET", "/v1/backup", Access.OPERATE, this::refuseBackup);
+        new OutboxRoutes(new PartitionOutboxes(settings, each())).addTo(routes);
+        extend(routes, "/v1/snapshot", settings, (p, within) -> current().mark(p, within));
+        extend(routes, "/v1/leader/new-epoch", settings.forOperators(), this::newEpoch);
+        extend(routes, "/v1/leader/promote", settings.forOperators(), this::newEpoch);
+        extend(routes, "/v1/leader/step-down", settings.forOperators(), this::stepDown);
     }
 
     private NodePartitions<?, ?> current() {
-        return hosted.current()
-                .orElseThrow(() -> new Refusal(Problem.notServing("the node is starting")));
+        return each().current();
+    }
+
+    private EachPartition each() {
+        return new EachPartition(group, hosted);
     }
 
     private CompletionStage<Response> show(Request request) {
-        PartitionsView view = current().view();
         Optional<Integer> only = request.query("key").map(key -> Partition.of(key, hosted.count()));
-        IntStream shown = view.partitions().filter(p -> only.orElse(p) == p);
-        return CompletableFuture.completedFuture(
-                Json.response(200, new PartitionsJson(group, view).of(shown)));
+        return StatusRoutes.withTimeout(
+                PartitionsStatus.of(hosted).thenApply(status -> shown(status, only)));
+    }
+
+    private Response shown(PartitionsStatus status, Optional<Integer> only) {
+        IntStream shown = status.view().partitions().filter(p -> only.orElse(p) == p);
+        return Json.response(
+                200, new PartitionsJson(group, status.view()).of(shown, status.health()));
+    }
+
+    /** Extends a route of the table to every partition. The table's fields stay in the response. */
+    private void extend(
+            Routes routes,
+            String path,
+            HttpSettings limits,
+            BiFunction<Integer, Duration, CompletionStage<Outcome<EntryId>>> send) {
+        Routes.Handler table =
+                routes.at(path).orElseThrow().endpoint().methods().get("POST").handler();
+        routes.on(
+                "POST",
+                path,
+                Access.OPERATE,
+                (request, none) -> {
+                    Duration within = Requests.timeout(request, limits);
+                    return table.handle(request, none)
+                            .thenCombine(
+                                    each().send(Optional.empty(), p -> send.apply(p, within)),
+                                    PartitionRoutes::extended);
+                });
+    }
+
+    private static Response extended(Response table, List<EachPartition.Result<EntryId>> results) {
+        JsonObject body = new JsonObject();
+        if (table.status() == 200) {
+            Json.read(table.body().toByteArray())
+                    .properties()
+                    .forEach(field -> body.put(field.getKey(), field.getValue()));
+        }
+        return EachPartition.report(body, results, Json::entryId);
+    }
+
+    private CompletionStage<Outcome<EntryId>> newEpoch(int partition, Duration within) {
+        return OperatorCall.of(Action.NEW_EPOCH).send(current().calls(), partition, within);
+    }
+
+    private CompletionStage<Outcome<EntryId>> stepDown(int partition, Duration within) {
+        return OperatorCall.of(Action.STEP_DOWN).send(current().calls(), partition, within);
     }
 
     private CompletionStage<Response> drain(Request request) {

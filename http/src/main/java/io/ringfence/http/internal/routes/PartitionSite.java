@@ -73,6 +73,12 @@ public final class PartitionSite implements Site {
                 new Endpoint(found.endpoint().label(), methods), found.name(), found.group());
     }
 
+    private String whyNotHere() {
+        return ("this node runs no replica of %s, and knows no server for operators on a node that"
+                        + " does: use the address of the group %s, with --partition %d")
+                .formatted(Partition.name(group, partition), group, partition);
+    }
+
     private <C, R> OperatedGroup<C, R> operated(HostedPartitions<C, R> all) {
         return new CurrentGroup<>(false) {
             @Override
@@ -83,11 +89,7 @@ public final class PartitionSite implements Site {
             @Override
             public ServingState serving() {
                 return up().map(GroupHandle::serving)
-                        .orElseGet(
-                                () ->
-                                        new ServingState.NotServing(
-                                                "this node runs no replica of "
-                                                        + Partition.name(group, partition)));
+                        .orElseGet(() -> new ServingState.NotServing(whyNotHere()));
             }
         };
     }

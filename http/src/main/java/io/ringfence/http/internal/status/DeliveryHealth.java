@@ -24,7 +24,7 @@ final class DeliveryHealth {
                 .toList();
     }
 
-    private static Optional<String> cause(OutboxStatus outbox) {
+    static Optional<String> cause(OutboxStatus outbox) {
         if (outbox.stopped().isPresent()) return outbox.stopped().map(DeliveryHealth::stop);
         Optional<OutboxStatus.Call> slow = outbox.call().filter(OutboxStatus.Call::slow);
         if (slow.isPresent()) {

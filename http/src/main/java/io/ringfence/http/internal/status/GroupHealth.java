@@ -125,7 +125,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
     }
 
     /** A sentence for each node that is full, or else for each that is filling up. */
-    private static List<String> heaps(List<ReplicaStatus> replicas, boolean full) {
+    static List<String> heaps(List<ReplicaStatus> replicas, boolean full) {
         return replicas.stream()
                 .flatMap(
                         each ->
@@ -145,7 +145,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
         return new GroupHealth(State.DEGRADED, "Degraded: " + cause + replicas, missing);
     }
 
-    private static List<String> warnings(List<ReplicaStatus> replicas) {
+    static List<String> warnings(List<ReplicaStatus> replicas) {
         List<String> all = new ArrayList<>(heaps(replicas, false));
         clock(replicas).map(ClockStatus::warnings).ifPresent(all::addAll);
         all.addAll(DeliveryHealth.deadLetters(replicas));

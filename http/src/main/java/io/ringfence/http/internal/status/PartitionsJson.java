@@ -16,15 +16,16 @@ public record PartitionsJson(String group, PartitionsView view) {
     private static final long DELAYED_MILLIS = 10_000;
 
     /** All nodes, and the rows of those partitions. */
-    public JsonObject of(IntStream partitions) {
+    public JsonObject of(IntStream partitions, JsonObject health) {
         return JsonObject.with("group", group)
                 .and("count", view.table().rows().size())
-                .and("health", health())
+                .and("health", health)
                 .and("nodes", view.table().nodes().keySet().stream().map(this::node).toList())
                 .and("partitions", partitions.mapToObj(this::row).toList());
     }
 
-    private JsonObject health() {
+    /** As far as the placement shows it. {@link PartitionsStatus} adds the rest. */
+    JsonObject health() {
         int count = view.table().rows().size();
         if (count == 0) return health("not-serving", "the partitions wait for all initial nodes");
         int tolerated = view.tolerated();

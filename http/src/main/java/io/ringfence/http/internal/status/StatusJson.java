@@ -131,7 +131,7 @@ public final class StatusJson {
                 .and("problem", outbox.problem());
     }
 
-    private static Map<String, Object> of(EffectsStatus.OverdueTask task) {
+    static Map<String, Object> of(EffectsStatus.OverdueTask task) {
         return JsonObject.with("name", task.name()).and("ageMillis", task.ageMillis());
     }
 
@@ -151,7 +151,7 @@ public final class StatusJson {
                 .and("bytes", resync.bytes());
     }
 
-    private static Map<String, Object> of(Failover failover) {
+    static Map<String, Object> of(Failover failover) {
         JsonObject json = JsonObject.with("lost", failover.lost()).and("epoch", failover.epoch());
         Map<String, Object> millis = new LinkedHashMap<>();
         failover.millis()
@@ -180,7 +180,7 @@ public final class StatusJson {
                 .and("warning", heap.warning(replica));
     }
 
-    private static Map<String, Object> of(GroupRules versions) {
+    static Map<String, Object> of(GroupRules versions) {
         return JsonObject.with("version", versions.version())
                 .and("next", versions.next())
                 .and("missing", versions.missing())

@@ -1,5 +1,7 @@
 package io.ringfence.http.internal.status;
 
+import io.ringfence.GroupHandle;
+import io.ringfence.HostedPartitions;
 import io.ringfence.Readiness;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.http.OperatedGroup;
@@ -9,6 +11,7 @@ import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Routes;
+import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import java.util.List;
@@ -22,9 +25,12 @@ import java.util.concurrent.TimeUnit;
  * Status, cluster and health of a node.
  *
  * @param names all groups on this server
- * @param partitioned whether the group is the placement table of partitions
+ * @param partitions present if the group is their placement table
  */
-public record StatusRoutes(OperatedGroup<?, ?> group, List<String> names, boolean partitioned) {
+public record StatusRoutes(
+        OperatedGroup<?, ?> group,
+        List<String> names,
+        Optional<HostedPartitions<?, ?>> partitions) {
     /** The second path is that of Akka Management. */
     static final List<String> READY = List.of("/health/ready", "/ready");
 
@@ -41,27 +47,36 @@ public record StatusRoutes(OperatedGroup<?, ?> group, List<String> names, boolea
     }
 
     private CompletionStage<Response> status() {
-        return withTimeout(group.handle().status().thenApply(this::own));
+        CompletionStage<JsonObject> all =
+                partitions.isEmpty()
+                        ? CompletableFuture.completedFuture(new JsonObject())
+                        : PartitionsStatus.of(partitions.get())
+                                .thenApply(status -> status.summary().and("partitioned", true));
+        return withTimeout(group.handle().status().thenCombine(all, this::own));
     }
 
-    private Response own(ReplicaStatus status) {
+    private Response own(ReplicaStatus status, JsonObject ofPartitions) {
         Map<String, Object> body = StatusJson.of(status);
         body.put("failoverBound", StatusJson.of(group.handle().failoverBound()));
         body.put("history", StatusJson.history(group.history(), System.nanoTime()));
         body.put("inspector", group.handle().inspector().isPresent());
         if (names.size() > 1) body.put("groups", names);
-        if (partitioned) body.put("partitioned", true);
+        body.putAll(ofPartitions);
         return Json.response(200, body);
     }
 
     private CompletionStage<Response> cluster() {
-        return withTimeout(
-                group.handle()
-                        .cluster()
-                        .thenApply(all -> Json.response(200, StatusJson.of(all, group.serving()))));
+        GroupHandle<?, ?> handle = group.handle();
+        CompletionStage<Map<String, Object>> body =
+                partitions.isEmpty()
+                        ? handle.cluster().thenApply(all -> StatusJson.of(all, group.serving()))
+                        : PartitionsStatus.of(partitions.get())
+                                .thenApply(PartitionsStatus::cluster);
+        return withTimeout(body.thenApply(json -> Json.response(200, json)));
     }
 
-    static CompletionStage<Response> withTimeout(CompletionStage<Response> answer) {
+    /** Responds with 503 if the status fails, or takes long. */
+    public static CompletionStage<Response> withTimeout(CompletionStage<Response> answer) {
         return answer.exceptionally(e -> Problem.notServing("no status: " + e).response())
                 .toCompletableFuture()
                 .completeOnTimeout(
@@ -77,7 +92,11 @@ public record StatusRoutes(OperatedGroup<?, ?> group, List<String> names, boolea
         if (group.serving() instanceof ServingState.Poisoned s) {
             return answer(Problem.rejected(503, "failed: " + s.cause()).response());
         }
-        return answer(Json.response(200, Map.of("alive", true)));
+        return answer(
+                partitions
+                        .flatMap(all -> all.current().flatMap(NodePartitions::failure))
+                        .map(cause -> Problem.rejected(503, "failed: " + cause).response())
+                        .orElseGet(() -> Json.response(200, Map.of("alive", true))));
     }
 
     /** Readiness: the node serves, and a rolling restart may take the next node down. */

@@ -1,0 +1,98 @@
+package io.ringfence.http.internal.status;
+
+import io.ringfence.PartitionStatus;
+import io.ringfence.ReplicaStatus;
+import io.ringfence.VersionStatus;
+import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.effects.Envelope;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** What is wrong in the partitions of a group: one sentence for each problem, wherever it is. */
+final class PartitionsHealth {
+
+    private static final int NAMES_MAX = 8;
+    private static final String CAUSE = "correct the cause that ringfence status shows, and ";
+
+    private record Problem(String what, String remedy) {}
+
+    private final Map<Problem, Set<String>> places = new LinkedHashMap<>();
+
+    PartitionsHealth(List<PartitionStatus> partitions, List<ReplicaStatus> table) {
+        for (PartitionStatus each : partitions) {
+            if (each.leader().isEmpty()) {
+                add("No leader responds", each.name(), "see ringfence partitions");
+            }
+            each.replicas().forEach(replica -> check(replica, each.name()));
+            each.outboxes().forEach(outbox -> check(outbox, each.name()));
+        }
+        table.forEach(replica -> check(replica, "the placement table"));
+    }
+
+    private void check(ReplicaStatus replica, String place) {
+        if (!replica.reachable()) return;
+        String node = replica.replica();
+        String subject = "The replica on " + node;
+        if (replica.serving() instanceof ServingState.Poisoned) {
+            add(subject + " has failed", place, CAUSE + "restart " + node);
+        } else if (replica.versions().flatMap(VersionStatus::halted).isPresent()) {
+            add(subject + " has halted", place, CAUSE + "restart " + node);
+        }
+        if (replica.quarantine().isPresent()) {
+            add(subject + " is quarantined", place, "ringfence status shows why");
+        }
+        if (replica.snapshotFailure().isPresent()) {
+            add("Snapshots fail on " + node, place, CAUSE + "run ringfence snapshot");
+        }
+        if (!DeliveryHealth.overdueTasks(List.of(replica)).isEmpty()) {
+            add("A task has not returned on " + node, place, "see ringfence status");
+        }
+    }
+
+    private void check(OutboxStatus outbox, String place) {
+        String name = outbox.name();
+        boolean messages = Envelope.isToPartition(name);
+        if (outbox.stopped().isPresent() && messages) {
+            add("Sent messages have a gap", place, "accept it with ringfence outbox accept --all");
+        } else if (outbox.stopped().isPresent()) {
+            add(
+                    "The outbox " + name + " has stopped",
+                    place,
+                    "see ringfence outbox list, and resume it with ringfence outbox accept "
+                            + name);
+        } else if (DeliveryHealth.cause(outbox).isPresent()) {
+            add(
+                    messages ? "Sent messages are not delivered" : "The outbox " + name + " fails",
+                    place,
+                    "correct the cause that ringfence outbox list shows");
+        }
+        if (outbox.deadLetters() > 0) {
+            add(
+                    "The outbox " + name + " has dead letters",
+                    place + " (" + outbox.deadLetters() + ")",
+                    "see ringfence inspect dead-letters %s, and run ringfence outbox retry %s --all"
+                            .formatted(name, name));
+        }
+    }
+
+    private void add(String what, String place, String remedy) {
+        places.computeIfAbsent(new Problem(what, remedy), any -> new LinkedHashSet<>()).add(place);
+    }
+
+    List<String> problems() {
+        return places.keySet().stream()
+                .map(each -> each.what() + " in " + names(places.get(each)) + ": " + each.remedy())
+                .toList();
+    }
+
+    private static String names(Set<String> all) {
+        String first = String.join(", ", all.stream().limit(NAMES_MAX).toList());
+        return all.size() > NAMES_MAX
+                ? first + " and " + (all.size() - NAMES_MAX) + " more"
+                : first;
+    }
+}
