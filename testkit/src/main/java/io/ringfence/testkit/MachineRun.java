@@ -17,6 +17,7 @@ import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.effects.Sent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -200,11 +201,24 @@ public final class MachineRun<S, C, E, R> {
             if (outbox instanceof Outbox.Each<E, C> target) command = target.handler().handle(next);
             else ((Outbox.Batches<E, C>) outbox).handler().handle("test", List.of(next));
             if (command.isPresent()) {
-                decide(command.get(), each.metadata(), result -> result.acknowledging(done));
+                decideOrSend(command.get(), each.metadata(), done);
             } else {
                 acknowledge(done);
             }
         }
+    }
+
+    /** A handler's command with the key of another partition becomes a message. */
+    private void decideOrSend(C command, Metadata metadata, Acknowledgement done) {
+        Payload bytes = Payload.wrap(machine.codec().encodeCommand(command));
+        Optional<Integer> other = machine.otherPartition(bytes);
+        if (other.isEmpty()) {
+            decide(command, metadata, result -> result.acknowledging(done));
+            return;
+        }
+        EntryEffects sent =
+                EntryEffects.NONE.sending(List.of(Sent.to(other.get(), bytes))).acknowledging(done);
+        effects = effects.after(EntryId.of(1, ++index), nowMillis, List.of(), sent, metadata);
     }
 
     private void acknowledge(Acknowledgement done) {

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Partitioned;
+import io.ringfence.outbox.Outbox;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -98,6 +100,26 @@ class PartitionedCheckTest {
 
         assertThatThrownBy(run::deliverAll).hasMessage("the account is closed");
         assertThat(run.inFlight()).containsExactly(new Hop("z", List.of(), "1"));
+    }
+
+    @Test
+    void aHandlersCommandForAnotherPartitionBecomesAMessage() throws Exception {
+        Relay publishing =
+                new Relay() {
+                    @Override
+                    Decision<String, String> arrived(String state, Hop hop) {
+                        return Decision.publish("arrived").persist(hop.text(), "");
+                    }
+                };
+        var run = MachineRun.partitioned(publishing, 64);
+        Hop next = new Hop("b", List.of(), "second");
+        run.submit(new Hop("a", List.of(), "first"));
+
+        run.forKey("a").deliver(Outbox.each("arrived", event -> Optional.of(next)));
+
+        assertThat(run.inFlight()).containsExactly(next);
+        run.deliverAll();
+        assertThat(run.forKey("b").state()).isEqualTo("second");
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
@@ -33,7 +34,8 @@ import java.util.Optional;
 
 /**
  * A serving leader whose state machine takes commands such as {@code schedule a 500}, {@code cancel
- * a} and {@code publish out}. Each command and each timer has one event, which names it.
+ * a}, {@code publish out} and {@code send 1 100}, which sends 100 bytes to partition 1. Each
+ * command and each timer has one event, which names it.
  */
 final class EffectsFixture {
     static final Program KNOWS = new Program(false, 1, EntryEffects.FORMAT);
@@ -90,6 +92,10 @@ final class EffectsFixture {
                                                     words[1], nowMillis + Long.parseLong(words[2])))
                                     : List.of(),
                             words[0].equals("publish") ? List.of(words[1]) : List.of());
+            if (words[0].equals("send")) {
+                Payload bytes = Payload.wrap(new byte[Integer.parseInt(words[2])]);
+                effects = effects.sending(List.of(Sent.to(Integer.parseInt(words[1]), bytes)));
+            }
             return new EncodedDecision<>(
                     List.of(Payload.utf8(event)),
                     Payload.EMPTY,
@@ -115,12 +121,12 @@ final class EffectsFixture {
 
     /** The flag {@code declared} says whether the application declares timers or outboxes. */
     static DecidingState<String> state(boolean declared) {
-        return state(declared, EffectsLimits.ofOutbox(OUTBOX_BYTES));
+        return state(declared, EffectsLimits.ofOutbox(OUTBOX_BYTES), 1);
     }
 
-    private static DecidingState<String> state(boolean declared, EffectsLimits limits) {
+    private static DecidingState<String> state(boolean declared, EffectsLimits limits, int format) {
         return new DecidingState<>(
-                new Machine(declared, limits), "", Sessions.NONE, 1, PendingEffects.NONE, 0);
+                new Machine(declared, limits), "", Sessions.NONE, format, PendingEffects.NONE, 0);
     }
 
     EffectsFixture() {
@@ -128,18 +134,24 @@ final class EffectsFixture {
     }
 
     EffectsFixture(EffectsLimits limits) {
-        this(KNOWS, state(false, limits));
+        this(KNOWS, KNOWS, state(false, limits, 1));
     }
 
     EffectsFixture(Program r3, boolean declared) {
-        this(r3, state(declared));
+        this(KNOWS, r3, state(declared));
     }
 
-    private EffectsFixture(Program r3, DecidingState<String> state) {
+    /** A leader in the data format that messages need. */
+    static EffectsFixture ofPartition(EffectsLimits limits) {
+        Program all = new Program(false, 1, EntryEffects.TRACKING_FORMAT);
+        return new EffectsFixture(all, all, state(true, limits, all.format()));
+    }
+
+    private EffectsFixture(Program others, Program r3, DecidingState<String> state) {
         leader =
                 LeaderFixture.fencingWithEvents("1/1")
-                        .opened(asVoter(R1), "1/1", KNOWS)
-                        .opened(asVoter(R2), "1/1", KNOWS)
+                        .opened(asVoter(R1), "1/1", others)
+                        .opened(asVoter(R2), "1/1", others)
                         .opened(asVoter(R3), "1/1", r3);
         // The replicated clock is not behind the wall clock, so it does not jump.
         leader.wallJumps(-1_000_000);
