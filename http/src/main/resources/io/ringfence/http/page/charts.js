@@ -59,7 +59,7 @@ const ms = (kind, share) => (a, b, old) => quantile(share, old.metrics, b.metric
 
 const CHARTS = [
   { title: "Committed by the group", unit: "entries/s", lines: [
-    ["", (a, b) => rate(s => s.commit, a, b)]] },
+    ["", (a, b) => a.lacks === b.lacks ? rate(s => s.commit, a, b) : null]] },
   { title: "Requests at this node", unit: "/s", lines: [
     ["commands", (a, b) => rate(answered(done("command")), a, b)],
     ["queries", (a, b) => rate(answered(done("query")), a, b)],
@@ -73,7 +73,7 @@ const CHARTS = [
 const samples = [];
 const points = CHARTS.map(chart => chart.lines.map(() => []));
 
-/** What was read just now: { at, commit, metrics }; null when the node did not answer. */
+/** What was read just now: { at, commit, lacks, metrics }; null when the node did not answer. */
 export function note(sample) {
   const last = samples[samples.length - 1];
   if (sample) samples.push(sample);

@@ -8,6 +8,12 @@ export function el(tag, attributes = {}, ...children) {
   return element;
 }
 
+export function button(label, action, attributes = {}) {
+  const element = el("button", { type: "button", ...attributes }, label);
+  element.addEventListener("click", action);
+  return element;
+}
+
 export const byId = id => document.getElementById(id);
 
 export function setText(id, text) {

@@ -1,4 +1,6 @@
 import { bytes, count, el, many, setText, show, span, table } from "./dom.js";
+import { showRepairs } from "./repairs.js";
+import { LETTERS, byText } from "./requests.js";
 
 const COLUMNS = ["Outbox", "Events", "Size", "Next event", "Waiting for", "Dead letters"];
 
@@ -17,6 +19,49 @@ function row(outbox) {
       el("td", { class: outbox.deadLetters ? "warn" : null }, count(outbox.deadLetters ?? 0))] };
 }
 
+export const isMessages = outbox => outbox.name.startsWith("to.");
+
+/** One outbox in all partitions, with a note for each problem. */
+function sumRow([name, all]) {
+  const sum = field => all.reduce((total, o) => total + (o[field] ?? 0), 0);
+  const where = o => o.group + (isMessages(o) ? " " + o.name : "");
+  const notes = (kind, text) => byText(all.filter(text).map(o => [where(o), text(o)]))
+    .map(line => el("span", { class: kind }, line));
+  const stopped = all.filter(o => o.stopped).length;
+  const dead = notes("warn", o => o.deadLetters && many(o.deadLetters, ...LETTERS));
+  return { replica: null, away: false,
+    notes: [...notes("bad", o => o.problem),
+      ...(dead.length ? [el("span", {}, ...dead.flatMap(note => [note, " "]))] : [])],
+    cells: [
+      el("th", { scope: "row" }, name), el("td", {}, count(sum("events"))),
+      el("td", {}, bytes(sum("bytes"))),
+      el("td", { class: stopped ? "bad" : null }, stopped ? count(stopped) : "–"),
+      el("td", {}, sum("events") ? span(Math.max(...all.map(o => o.ageMillis))) : "–"),
+      el("td", { class: dead.length ? "warn" : null }, count(sum("deadLetters")))] };
+}
+
+function showTimers(timers, rest) {
+  const late = timers.lateMillis < LATE_MILLIS ? ""
+    : "; the earliest is overdue by " + span(timers.lateMillis);
+  setText("timers", many(timers.count, "timer is", "timers are") + " scheduled" + late + "." + rest);
+}
+
+/** The sums over the partitions that answer. */
+export function showAllEffects({ timers, outboxes, unanswered }) {
+  show("effects", true);
+  showTimers(timers, unanswered.length
+    ? " These figures lack " + unanswered.map(p => p.name).join(", ") + "." : "");
+  const byName = new Map();
+  for (const each of outboxes) {
+    const name = isMessages(each) ? "messages between partitions" : each.name;
+    byName.set(name, [...byName.get(name) ?? [], each]);
+  }
+  show("outboxes", outboxes.length > 0);
+  table("outboxes", COLUMNS.with(3, "Stopped"),
+    [{ rows: [...byName].sort(([a], [b]) => a.localeCompare(b)).map(sumRow) }]);
+  showRepairs(outboxes);
+}
+
 /** Only the leader's node delivers, so only its status has the failures. */
 export function showEffects(replicas) {
   const leader = replicas.filter(r => r.reachable && r.role === "leader")
@@ -24,9 +69,7 @@ export function showEffects(replicas) {
   show("effects", Boolean(leader?.timers));
   if (!leader?.timers) return;
   const { timers, outboxes } = leader;
-  const late = timers.lateMillis < LATE_MILLIS ? ""
-    : "; the earliest is overdue by " + span(timers.lateMillis);
-  setText("timers", many(timers.count, "timer is", "timers are") + " scheduled" + late + ".");
+  showTimers(timers, "");
   show("outboxes", outboxes.length > 0);
   table("outboxes", COLUMNS, [{ rows: outboxes.map(row) }]);
 }

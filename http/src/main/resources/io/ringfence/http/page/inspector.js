@@ -1,6 +1,7 @@
 // The inspector. It reads only when it is asked to, and shows users' data only as text.
-import { byId, count, el, many, moment, setText, show, table } from "./dom.js";
-import * as token from "./token.js";
+import { button, byId, count, el, many, moment, setText, show, table } from "./dom.js";
+import { isMessages } from "./effects.js";
+import { LETTERS, byText, hasFailed, report, request, whyNot } from "./requests.js";
 
 const PAGE_ITEMS = 20;
 /** A search reads this many pages before it asks whether to go on. */
@@ -20,13 +21,19 @@ const waiting = name => ({ title: "Outbox " + name, route: "outboxes/" + name,
   unit: ["event", "events"], columns: ["Id", "Time", "Event"],
   row: e => row([header(e.id), time(e.time), cell(e.event)], notes(e, ["metadata"])) });
 const dead = name => ({ title: "Dead letters of " + name, outbox: name,
-  route: "outboxes/" + name + "/dead-letters", unit: ["dead letter", "dead letters"],
+  route: "outboxes/" + name + "/dead-letters", unit: LETTERS,
   columns: ["Id", "Given up", "Event", "Last error", "Actions"], row: e => letterRow(name, e) });
 
+/** The name of the group if it has partitions; otherwise null. */
+let group = null;
 let views = [];
 let view = null;
 let path = "";
 let rows = [];
+/** Of the pages that a group with partitions returns, only the first has the total. */
+let total;
+/** The first reason of each partition that the rows lack. */
+let unanswered = new Map();
 /** Counts the searches, so that the late response to an earlier one is dropped. */
 let searches = 0;
 
@@ -43,12 +50,6 @@ function json(value) {
     el("pre", {}, JSON.stringify(value, null, 2)));
 }
 
-function button(label, action, attributes = {}) {
-  const element = el("button", { type: "button", ...attributes }, label);
-  element.addEventListener("click", action);
-  return element;
-}
-
 /** The fields that have no column. */
 function notes(item, names) {
   const found = names.filter(name => item[name] !== undefined).map(name =>
@@ -63,18 +64,36 @@ function entryRow(e) {
   return row([header(e.id), time(e.time),
     el("td", { class: e.commandType ? null : "quiet" }, what),
     cell(...(e.events ?? [e.command ?? e.content])), reply],
-  notes(e, ["timer", "scheduled", "cancelled", "published", "acknowledged", "metadata"]));
+  [...messages(e), ...notes(e, ["timer", "scheduled", "cancelled", "published",
+    ...(e.received ? [] : ["acknowledged"]), "metadata"])]);
+}
+
+const nameOf = partition => group === null ? "partition " + partition : group + "-" + partition;
+
+function messages({ received, sent = [] }) {
+  const line = (...parts) => el("small", { class: "message" }, ...parts);
+  const from = received ? [line("← received from " + nameOf(received.from)
+    + ", entry " + received.id.replace(/\.\d+$/, ""))] : [];
+  return [...from, ...sent.map(({ to, command }) =>
+    line(to === undefined ? "parked " : "→ sent to " + nameOf(to) + " ", json(command)))];
+}
+
+/** Each row of a group with partitions starts with its partition. */
+function rowOf(item) {
+  const { cells, notes: lines } = view.row(item);
+  return row(group === null ? cells : [header(nameOf(item.partition)), ...cells], lines);
 }
 
 function stateRow(item) {
   const open = () => choose(STATE, item.path);
-  return row([header(item.path ? button(item.key, open, { class: "link" }) : item.key),
+  return row([header(item.path ? button(item.key, open, { class: "link" }) : item.key ?? "value"),
     cell(item.value)]);
 }
 
 function letterRow(outbox, e) {
-  const which = "event=" + encodeURIComponent(e.id);
-  const what = "dead letter " + e.id;
+  const which = "event=" + encodeURIComponent(e.id)
+    + (group === null ? "" : "&partition=" + e.partition);
+  const what = "dead letter " + e.id + (group === null ? "" : " of " + nameOf(e.partition));
   return row([header(e.id), time(e.givenUp), cell(e.event),
     el("td", { class: "bad" }, e.error, el("small", {}, many(e.attempts, "attempt", "attempts"))),
     el("td", { class: "nowrap" }, ...changes(outbox, which, what, ""))],
@@ -84,8 +103,11 @@ function letterRow(outbox, e) {
 function changes(outbox, which, what, suffix) {
   const change = async (action, done) => {
     try {
-      await request("v1/outboxes/" + outbox + "/dead-letters/" + action + "?" + which, "POST");
-      await search(done + " " + what + ". ");
+      const { partitions } =
+        await request("v1/outboxes/" + outbox + "/dead-letters/" + action + "?" + which, "POST");
+      await search(partitions ? report(partitions, done.toLowerCase(), LETTERS) + " "
+        : done + " " + what + ". ");
+      if (partitions && hasFailed(partitions)) byId("inspected").className = "bad";
     } catch (failure) {
       fail(failure);
     }
@@ -95,21 +117,9 @@ function changes(outbox, which, what, suffix) {
     " ", button("Drop" + suffix, drop, { "aria-label": "Drop " + what })];
 }
 
-/** A long, such as a token, keeps all its digits. */
-const exact = (key, value, context) => typeof value === "number" && context?.source
-  && Math.abs(value) > Number.MAX_SAFE_INTEGER ? JSON.rawJSON(context.source) : value;
-
-async function request(target, method = "GET") {
-  const answer = await fetch(target, { method, cache: "no-store", headers: token.headers() });
-  const body = JSON.parse(await answer.text(), exact);
-  if (!answer.ok) throw new Error(body.detail ?? "HTTP status " + answer.status);
-  return body;
-}
-
 function fail(failure) {
   byId("inspected").className = "bad";
-  setText("inspected", failure instanceof TypeError ? "This node does not answer."
-    : "This node says: " + failure.message + ".");
+  setText("inspected", whyNot(failure));
 }
 
 function choose(next, at = "") {
@@ -123,6 +133,8 @@ function choose(next, at = "") {
 
 function search(said = "") {
   rows = [];
+  total = undefined;
+  unanswered = new Map();
   byId("items").replaceChildren();
   return more(byId("search-text").value, null, said);
 }
@@ -140,7 +152,9 @@ async function more(text, from, said = "") {
       if (page.next !== null) query.set("from", page.next);
       page = await request("v1/inspect/" + view.route + "?" + query);
       if (own !== searches) return;
-      rows.push(...page.items.map(view.row));
+      rows.push(...page.items.map(rowOf));
+      total = page.total ?? total;
+      unanswered = new Map([...(page.unanswered ?? []).map(p => [p.name, p.reason]), ...unanswered]);
     }
     showPage(page, text, said);
   } catch (failure) {
@@ -150,13 +164,16 @@ async function more(text, from, said = "") {
 
 function showPage(page, text, said) {
   if ("value" in page) rows = [row([header("value"), cell(page.value)])];
-  if (rows.length) table("items", view.columns, [{ rows }]);
-  const all = page.total === undefined ? "" : " of " + many(page.total, ...view.unit);
+  const columns = group === null ? view.columns : ["Partition", ...view.columns];
+  if (rows.length) table("items", columns, [{ rows }]);
+  const all = total === undefined ? "" : " of " + many(total, ...view.unit);
   setText("inspected", said + (text.trim() ? "Found " : "Showing ") + count(rows.length) + all
-    + (page.at ? ", after entry " + page.at : "") + ".");
+    + (page.at ? ", after entry " + page.at : "") + "."
+    + byText(unanswered).map(text => " The result lacks " + text).join(""));
+  if (unanswered.size) byId("inspected").className = "bad";
   const actions = byId("actions");
   if (page.next !== null) actions.append(button("More", () => more(text, page.next)), " ");
-  if (view.outbox && page.total > 1) {
+  if (view.outbox && total > 1) {
     actions.append(...changes(view.outbox, "all=true", "all dead letters of " + view.outbox, " all"));
   }
 }
@@ -177,7 +194,11 @@ function showViews() {
 /** The buttons are replaced only when the outboxes change, so that they keep the focus. */
 export function showInspector(status) {
   show("inspector", Boolean(status.inspector));
-  const outboxes = (status.outboxes ?? []).flatMap(o => [waiting(o.name), dead(o.name)]);
+  group = status.partitioned ? status.group : null;
+  // There is an outbox for the messages to each partition.
+  const names = (status.outboxes ?? []).filter(o => group === null || !isMessages(o) || o.problem)
+    .map(o => o.name);
+  const outboxes = [...new Set(names.sort())].flatMap(name => [waiting(name), dead(name)]);
   const next = [ENTRIES, STATE, ...(status.timers ? [TIMERS] : []), ...outboxes];
   if (next.map(v => v.title).join() === views.map(v => v.title).join()) return;
   views = next;

@@ -4,6 +4,7 @@ const PHASES =
   ["WAITING", "PROBING", "CAMPAIGNING", "FOUNDING", "RECOVERING", "FENCING", "SERVING"];
 const STRIP_MILLIS = 24 * 60 * 60_000;
 const HISTORY_ROWS = 6;
+const FAILOVERS_MAX = 8;
 
 // Nodes of earlier versions alone have "decided" and "removed".
 const STEPS = {
@@ -72,8 +73,22 @@ export function showHistory(history, readAt) {
 export const lastFailover = replicas => replicas.filter(r => r.lastFailover)
   .sort((a, b) => b.lastFailover.epoch - a.lastFailover.epoch)[0];
 
-export function showFailover(replicas, bound) {
-  const next = lastFailover(replicas);
+/** The last failover of each partition that had one, the newest first. */
+export function showFailovers(partitions, bound) {
+  const [newest, ...earlier] = partitions
+    .map(({ name, replicas }) => ({ name, ...lastFailover(replicas ?? []) }))
+    .filter(p => p.lastFailover)
+    .sort((a, b) => b.lastFailover.servedAtMillis - a.lastFailover.servedAtMillis);
+  showFailover(newest, bound, " " + newest?.name);
+  const listed = earlier.slice(0, FAILOVERS_MAX).map(({ name, lastFailover: { lost, ...last } }) =>
+    name + " (" + (last.servedAtMillis ? moment(last.servedAtMillis) + ", " : "") + lost + " lost)");
+  const more = earlier.length - listed.length;
+  show("failovers", earlier.length > 0);
+  setText("failovers", "Before that: " + listed.join(", ") + (more ? " and " + more + " more." : "."));
+}
+
+/** Of the replica that led after it, if there was one. */
+export function showFailover(next, bound, what = "") {
   setText("bound", "Expected failover: " + seconds(bound.endedMillis) + " after a crash, "
     + seconds(bound.silentMillis) + " if a node hangs.");
   show("phases-of-failover", Boolean(next));
@@ -85,7 +100,7 @@ export function showFailover(replicas, bound) {
   const ends = Object.entries(last.millis);
   const whole = ends.length ? ends[ends.length - 1][1] : 0;
   const when = last.servedAtMillis ? moment(last.servedAtMillis) + ": " : "";
-  setText("failover", when + last.lost + " was lost. " + next.replica + " led "
+  setText("failover", when + last.lost + " was lost. " + next.replica + " led" + what + " "
     + seconds(whole, whole < 1000 ? 2 : 1) + " after that was noticed, in epoch " + count(last.epoch) + ".");
   // The first phase is the moment from which all is counted.
   const steps = ends.slice(1).map(([phase, end], i) =>

@@ -1,11 +1,11 @@
 import { byId, el, many, setText, span } from "./dom.js";
-import { showFailover, showHistory, showLeader } from "./leader.js";
-import { showReplicas } from "./replicas.js";
+import { lastFailover, showFailover, showFailovers, showHistory, showLeader } from "./leader.js";
+import { showNodes, showReplicas } from "./replicas.js";
 import { showClocks } from "./clocks.js";
 import { showDetails } from "./details.js";
-import { showEffects } from "./effects.js";
+import { showAllEffects, showEffects } from "./effects.js";
 import { showInspector } from "./inspector.js";
-import { findKeys, showPartitions } from "./partitions.js";
+import { arrangeForPartitions, findKeys, showPartitions } from "./partitions.js";
 import { gauge, note, parse, showCharts } from "./charts.js";
 import * as token from "./token.js";
 
@@ -37,10 +37,20 @@ async function ask() {
     read("v1/cluster").then(a => a.json()),
     read("v1/status").then(a => a.json()),
     read("metrics").then(a => a.text())]);
-  const commits = cluster.replicas.filter(r => r.reachable).map(r => r.commitIndex);
   const placement = status.partitioned ? await (await read("v1/partitions")).json() : null;
-  return { cluster, status, placement, sample: {
-    at: performance.now(), commit: Math.max(0, ...commits), metrics: parse(metrics) } };
+  return { cluster, status, placement, sample: sampleOf(cluster, status, parse(metrics)) };
+}
+
+/** The commits of two samples can be compared only if they lack the same partitions. */
+function sampleOf(cluster, status, metrics) {
+  const at = performance.now();
+  if (!status.partitioned) {
+    const commits = cluster.replicas.filter(r => r.reachable).map(r => r.commitIndex);
+    return { at, commit: Math.max(0, ...commits), metrics };
+  }
+  const names = new Set(cluster.partitions.map(p => p.name));
+  return { at, commit: status.committedEntries, lacks: status.unanswered.map(p => p.name).join(),
+    metrics: metrics.filter(m => names.has(m.labels.group)) };
 }
 
 function reasonOf(failure) {
@@ -74,24 +84,21 @@ function showGroups(names, shown) {
     : el("a", { href: ROOT + "groups/" + name + "/" }, name)));
 }
 
-/** The health of the partitions, and that of their placement table if it has a problem. */
-function healthOf(table, placement) {
-  if (!placement) return table;
-  if (table.state === "healthy" || placement.health.state !== "healthy") return placement.health;
-  return { state: "degraded",
-    summary: placement.health.summary + ". Placement table: " + table.summary };
+/** The problems of a group with partitions have a section of their own. */
+function headline({ summary, problems = [] }) {
+  if (!problems.length) return summary;
+  return summary.replace(problems.join(". "), many(problems.length, "problem", "problems"));
 }
 
-function showHead({ cluster, status, placement }, sinceMillis) {
-  const { replicas } = cluster;
-  const health = healthOf(cluster.health, placement);
+function showHead({ cluster, status }, sinceMillis) {
+  const { replicas, health } = cluster;
   const old = sinceMillis > OLD_MILLIS;
-  document.title = health.summary + " – " + cluster.group;
+  document.title = headline(health) + " – " + cluster.group;
   setText("group", cluster.group ?? "");
   const pill = byId("health");
   const filling = health.state === "healthy" && replicas.some(r => r.heap?.warning);
   pill.dataset.state = old ? "unknown" : filling ? "degraded" : health.state;
-  setText("health", (old ? "Last known: " : "") + health.summary);
+  setText("health", (old ? "Last known: " : "") + headline(health));
   byId("nodes").replaceChildren("Nodes: ", ...replicas.map(r => link(r, status.replica)));
   showGroups(status.groups ?? [], cluster.group);
   const version = status.process?.version;
@@ -110,12 +117,19 @@ function show() {
   if (known === null) return;
   const { cluster, status, sample } = known;
   showHead(known, sinceMillis);
-  showPartitions(known.placement, ROOT);
-  showReplicas(cluster, status.replica, sinceMillis);
-  showEffects(cluster.replicas);
+  if (status.partitioned) {
+    if (byId("partitions").hidden) arrangeForPartitions();
+    showPartitions(known, ROOT);
+    showNodes(cluster, status.replica, sinceMillis);
+    showAllEffects(status);
+    showFailovers(cluster.partitions, status.failoverBound);
+  } else {
+    showReplicas(cluster, status.replica, sinceMillis);
+    showEffects(cluster.replicas);
+    showFailover(lastFailover(cluster.replicas), status.failoverBound);
+  }
   showInspector(status);
   showClocks(cluster.clock);
-  showFailover(cluster.replicas, status.failoverBound);
   showHistory(status.history, knownAt);
   const keys = gauge(sample.metrics, "ringfence_keys");
   setText("counts", keys === null ? "" : many(keys, "key", "keys") + ", "

@@ -23,6 +23,9 @@ function heading(node) {
 
 /** The kind of a cell, and its text. */
 function role(row, node) {
+  const status = row.statuses.find(r => r.replica === node && r.reachable);
+  if (status?.rules?.halted) return ["missing", "halted"];
+  if (status?.quarantine) return ["missing", "quarantined"];
   const replica = row.replicas.find(r => r.node === node);
   if (row.move?.to === node) {
     const percent = replica?.receivedPercent ?? null;
@@ -46,7 +49,8 @@ function backlog({ waiting, ageMillis, parked, waitsFor }) {
 function line(row, nodes, root) {
   const size = Math.max(0, ...row.replicas.map(r => r.bytes));
   return el("tr", { "aria-current": row.partition === found ? "true" : null },
-    el("th", { scope: "row" }, link(row, nodes, root)),
+    el("th", { scope: "row" }, link(row, nodes, root),
+      row.silent ? el("small", { class: "bad" }, "does not answer") : null),
     ...nodes.map(({ node }) => {
       const [kind, text] = role(row, node);
       return el("td", {}, kind ? el("span", { class: "cell " + kind }, text) : null);
@@ -54,11 +58,29 @@ function line(row, nodes, root) {
     el("td", { class: "number" }, bytes(size)), backlog(row.messages));
 }
 
-export function showPartitions(placement, root) {
-  show("partitions", placement !== null);
-  setText("replicas-title", placement ? "Replicas of the placement table" : "Replicas");
-  if (!placement) return;
-  const { nodes, partitions } = placement;
+/** Makes room for the partitions: what concerns only their table goes to the details. */
+export function arrangeForPartitions() {
+  show("partitions", true);
+  show("table", true);
+  setText("replicas-title", "Nodes");
+  setText("details-title", "Details: the placement table");
+  setText("history-title", "Serving by the table, since this node started");
+  byId("failover").parentElement.classList.add("wide");
+  byId("details").append(byId("clocks"), byId("history").parentElement);
+}
+
+export function showPartitions({ placement, cluster, status }, root) {
+  const { nodes } = placement;
+  const partitions = placement.partitions.map(row => ({ ...row,
+    statuses: cluster.partitions.find(p => p.partition === row.partition)?.replicas ?? [],
+    silent: status.unanswered.some(p => p.partition === row.partition) }));
+  const { problems } = cluster.health;
+  show("problems", problems.length > 0);
+  // The list is replaced only when it changes, so that a command in it can be selected.
+  if (byId("problem-list").textContent !== problems.join("")) {
+    byId("problem-list").replaceChildren(...problems.map(text => el("li", {}, text)));
+  }
+  setText("table", "The table says which nodes host which partition. " + cluster.table.summary);
   const moves = partitions.filter(row => row.move)
     .map(row => row.name + (row.move.grows ? ": a new replica" : " from " + row.move.from)
       + " to " + row.move.to);
@@ -81,7 +103,7 @@ export function findKeys(read, root) {
       const { nodes, partitions: [row] } = await response.json();
       found = row?.partition ?? null;
       byId("key-found").replaceChildren(...(row
-        ? ["It is in ", link(row, nodes, root), ", whose page has the inspector."]
+        ? ["It is in ", link(row, nodes, root), "."]
         : ["The partitions do not exist yet."]));
     } catch (failure) {
       setText("key-found", "The lookup failed: " + failure.message);

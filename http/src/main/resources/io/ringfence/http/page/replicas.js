@@ -76,17 +76,20 @@ function heap({ process, heap: live }) {
     el("small", {}, "of " + bytes(process.heapMaxBytes)));
 }
 
+function heapNotes({ heap: live }) {
+  if (!live?.warning) return [];
+  return [el("span", { class: live.full ? "bad" : "warn" }, live.warning + ". Above "
+    + bytes(live.fullBytes) + " the group rejects commands that add data."
+    + " Delete data, or give the node more heap.")];
+}
+
 function notes(r, replicas) {
   const found = [];
   const wrong = text => el("span", { class: "bad" }, text);
   if (r.quarantine) found.push(wrong("Quarantined: " + r.quarantine));
   if (r.rules?.halted) found.push(wrong(r.rules.halted));
   if (r.snapshotFailure) found.push(wrong(r.snapshotFailure.reason));
-  if (r.heap?.warning) {
-    found.push(el("span", { class: r.heap.full ? "bad" : "warn" }, r.heap.warning + ". Above "
-      + bytes(r.heap.fullBytes) + " the group rejects commands that add data."
-      + " Delete data, or give the node more heap."));
-  }
+  found.push(...heapNotes(r));
   const at = differs(r, replicas);
   if (at !== null) found.push(wrong("Its state differs from the others' at entry " + count(at)));
   if (r.resync) {
@@ -118,6 +121,16 @@ function showChange(members) {
   if (!changing) return;
   byId("change").textContent = "The voters change from " + members.before.join(", ") + " to "
     + members.voters.join(", ") + ". Until that is over, a majority of both has to agree.";
+}
+
+/** The nodes of a group with partitions, without the roles of their replicas of its table. */
+export function showNodes(cluster, self, sinceMillis) {
+  const ofNode = all => all.filter((each, i) => !["Role", "Behind"].includes(COLUMNS[i]));
+  const rows = cluster.replicas.map(r => {
+    const { cells, ...rest } = row(r, cluster, 0, self, sinceMillis);
+    return { ...rest, cells: ofNode(cells), notes: heapNotes(r) };
+  });
+  table("replicas", ofNode(COLUMNS).with(0, "Node"), [{ rows }]);
 }
 
 /** Of all replicas, as one node knows them; read so long ago. */

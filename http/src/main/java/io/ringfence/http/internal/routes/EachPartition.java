@@ -40,6 +40,12 @@ record EachPartition(String group, HostedPartitions<?, ?> hosted) {
         return request.query("partition").map(this::number);
     }
 
+    /** For that parameter at any other address. */
+    static Refusal notPartitioned() {
+        return Refusal.badRequest(
+                "a partition can be named only at the address of a group with partitions");
+    }
+
     private int number(String text) {
         for (int p = 0; p < hosted.count(); p++) {
             if (text.equals(Integer.toString(p)) || text.equals(Partition.name(group, p))) return p;

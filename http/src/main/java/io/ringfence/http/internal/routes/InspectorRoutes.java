@@ -2,7 +2,6 @@ package io.ringfence.http.internal.routes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.HostedPartitions;
-import io.ringfence.api.internal.Partition;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
@@ -18,15 +17,12 @@ import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.internal.inspect.Listing;
 import io.ringfence.internal.inspect.Listing.Kind;
 import io.ringfence.internal.inspect.Page;
-import io.ringfence.internal.partition.PartitionCalls;
 import io.ringfence.internal.partition.PartitionsInspector;
 import io.ringfence.protocol.Rejection;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.stream.IntStream;
 
 /**
  * {@code /v1/inspect}: the entries, the state, the timers and the outboxes of this node's replica,
@@ -48,9 +44,7 @@ public final class InspectorRoutes {
 
     InspectorRoutes(OperatedGroup<?, ?> group) {
         this.group = group;
-        this.source =
-                (own, listing, request) ->
-                        own.read(listing, page(request, Requests.number(request, "from")));
+        this.source = InspectorRoutes::readOwn;
     }
 
     /** The inspector must be on at this node too, because its server reveals the data. */
@@ -60,13 +54,14 @@ public final class InspectorRoutes {
             OperatedGroup<?, ?> table,
             HostedPartitions<?, ?> hosted) {
         this.group = table;
+        EachPartition each = new EachPartition(name, hosted);
         this.source =
                 (own, listing, request) ->
                         new PartitionsInspector(
                                         name,
                                         hosted.count(),
-                                        only(request, name, hosted.count()),
-                                        calls(hosted))
+                                        each.chosen(request),
+                                        each.current().calls())
                                 .read(
                                         listing,
                                         page(request, OptionalLong.empty()),
@@ -74,29 +69,10 @@ public final class InspectorRoutes {
                                         Requests.timeout(request, settings));
     }
 
-    private static Optional<Integer> only(Request request, String group, int count) {
-        return request.query("partition")
-                .map(
-                        text ->
-                                IntStream.range(0, count)
-                                        .boxed()
-                                        .filter(
-                                                p ->
-                                                        text.equals(p.toString())
-                                                                || text.equals(
-                                                                        Partition.name(group, p)))
-                                        .findFirst()
-                                        .orElseThrow(
-                                                () ->
-                                                        Refusal.badRequest(
-                                                                "partition must be from 0 to "
-                                                                        + (count - 1))));
-    }
-
-    private static PartitionCalls calls(HostedPartitions<?, ?> hosted) {
-        return hosted.current()
-                .orElseThrow(() -> new Refusal(Problem.notServing("the node is starting")))
-                .calls();
+    private static CompletionStage<ObjectNode> readOwn(
+            Inspector own, Listing listing, Request request) {
+        if (request.query("partition").isPresent()) throw EachPartition.notPartitioned();
+        return own.read(listing, page(request, Requests.number(request, "from")));
     }
 
     private static Page page(Request request, OptionalLong from) {

@@ -136,8 +136,7 @@ record OutboxRoutes(Outboxes outboxes) {
         /** A request that is meant for another partition must not hit this one's events. */
         private GroupHandle<?, ?> toLeader(Request request) {
             if (request.query("partition").isEmpty()) return group.toLeader();
-            throw Refusal.badRequest(
-                    "a partition can be named only at the address of a group with partitions");
+            throw EachPartition.notPartitioned();
         }
     }
 }

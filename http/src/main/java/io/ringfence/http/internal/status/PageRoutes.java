@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The status page, at {@code /}. Its files are in this jar. It reads {@code /v1/cluster}, {@code
  * /v1/status} and {@code /metrics} of the same node. Its inspector also reads {@code /v1/inspect},
- * and retries and drops dead letters.
+ * and its buttons post to {@code /v1/outboxes}.
  */
 public final class PageRoutes {
     /** The page may load only its own scripts and styles, and connects to no other host. */
@@ -46,6 +46,8 @@ public final class PageRoutes {
                     Map.entry("effects.js", SCRIPT),
                     Map.entry("inspector.js", SCRIPT),
                     Map.entry("partitions.js", SCRIPT),
+                    Map.entry("repairs.js", SCRIPT),
+                    Map.entry("requests.js", SCRIPT),
                     Map.entry("leader.js", SCRIPT),
                     Map.entry("charts.js", SCRIPT),
                     Map.entry("token.js", SCRIPT));

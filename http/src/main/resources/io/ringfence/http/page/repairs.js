@@ -1,0 +1,41 @@
+// The buttons that resume the outboxes of all partitions.
+import { button, byId, setText } from "./dom.js";
+import { LETTERS, hasFailed, report, request, whyNot } from "./requests.js";
+
+const ACCEPT = { label: "Resume the stopped outboxes", path: "accept",
+  verb: "resumed", unit: ["outbox", "outboxes"],
+  question: "Resume all stopped outboxes as they are? Whatever was lost stays lost." };
+const retry = name => ({ label: "Retry the dead letters of " + name,
+  path: name + "/dead-letters/retry?all=true", verb: "retried", unit: LETTERS });
+const drop = name => ({ label: "Drop the dead letters of " + name,
+  path: name + "/dead-letters/drop?all=true", verb: "dropped", unit: LETTERS,
+  question: "Drop all dead letters of " + name + "? This cannot be undone." });
+
+let shown = "";
+
+function say(kind, text) {
+  byId("repaired").className = kind;
+  setText("repaired", text);
+}
+
+async function perform({ path, verb, unit, question }) {
+  if (question && !confirm(question)) return;
+  say("quiet", "Waiting for the partitions …");
+  try {
+    const { partitions } = await request("v1/outboxes/" + path, "POST");
+    say(hasFailed(partitions) ? "bad" : "good", report(partitions, verb, unit));
+  } catch (failure) {
+    say("bad", whyNot(failure));
+  }
+}
+
+/** The buttons are replaced only when they change, so that they keep the focus. */
+export function showRepairs(outboxes) {
+  const dead = new Set(outboxes.filter(o => o.deadLetters).map(o => o.name).sort());
+  const repairs = [...(outboxes.some(o => o.stopped) ? [ACCEPT] : []),
+    ...[...dead].flatMap(name => [retry(name), drop(name)])];
+  const labels = repairs.map(r => r.label).join();
+  if (labels === shown) return;
+  shown = labels;
+  byId("repairs").replaceChildren(...repairs.map(r => button(r.label, () => perform(r))));
+}
