@@ -46,7 +46,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * Four nodes with four partitions, so that each node lacks one. Every note goes to the SQL outbox
- * {@code report} and to the outbox {@code mails}. The node r4 has no server for operators.
+ * {@code report} and to the outbox {@code mails}, and sets a timer for its account. The node r4 has
+ * no server for operators.
  */
 final class LedgerScene implements AutoCloseable {
 
@@ -70,6 +71,7 @@ final class LedgerScene implements AutoCloseable {
             if (!(command instanceof Note note)) return super.decide(book, context, command);
             return Decision.publish("report")
                     .publish("mails")
+                    .schedule(note.account(), context.time().plusSeconds(3_600))
                     .persist(new Noted(note.account(), note.text()), Totals.NONE);
         }
     }

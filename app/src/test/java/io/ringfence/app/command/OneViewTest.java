@@ -3,17 +3,29 @@ package io.ringfence.app.command;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.app.command.LedgerScene.PARTITIONS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
+import akka.actor.ActorRef;
+import akka.actor.PoisonPill;
+import akka.actor.typed.javadsl.Adapter;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ringfence.Ledger;
+import io.ringfence.LedgerHosts;
 import io.ringfence.PartitionStatus;
+import io.ringfence.TestMember;
 import io.ringfence.api.Outcome;
 import io.ringfence.app.command.support.Exit;
+import io.ringfence.http.Chromium;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -211,6 +223,152 @@ class OneViewTest {
         awaitHealthy();
     }
 
+    private List<JsonNode> inspect(String line) throws IOException {
+        return new ObjectMapper()
+                .readerFor(JsonNode.class)
+                .<JsonNode>readValues(run("inspect " + line + " --json"))
+                .readAll();
+    }
+
+    private List<Integer> partitionsOf(String line) throws IOException {
+        return inspect(line).stream().map(item -> item.path("partition").asInt()).toList();
+    }
+
+    /** Returns once the transfer has arrived. */
+    private static void transfer(String order, int from, int to) {
+        long arrived = LedgerHosts.totals(scene.client()).received();
+        TestMember.done(
+                scene.client()
+                        .submit(
+                                new Ledger.Transfer(
+                                        scene.hosts.account(order, from),
+                                        scene.hosts.account(order, to),
+                                        5),
+                                TIMEOUT));
+        scene.hosts.awaitArrived("r1", arrived + 1);
+    }
+
+    @Test
+    void oneSearchFollowsAnOrderThroughAllPartitionsInPages() throws IOException {
+        int unserved =
+                scene.view("r1")
+                        .partitions()
+                        .filter(p -> scene.view("r1").leader(p).equals(Optional.of("r4")))
+                        .findFirst()
+                        .orElseThrow();
+        transfer("order-17-", near, far);
+        transfer("order-18-", far, near);
+        transfer("order-17-", far, unserved);
+
+        List<JsonNode> found = inspect("entries --search order-17");
+
+        assertThat(found)
+                .extracting(
+                        entry -> entry.path("partition").asInt(),
+                        entry -> entry.path("kind").asText())
+                .containsExactly(
+                        tuple(unserved, "message"),
+                        tuple(far, "decision"),
+                        tuple(far, "message"),
+                        tuple(near, "decision"));
+        assertThat(found.get(3).at("/sent/0/to").asInt()).isEqualTo(far);
+        assertThat(found.get(3).at("/sent/0/command/Credit/cents").asInt()).isEqualTo(5);
+        assertThat(found.get(2).at("/received/from").asInt()).isEqualTo(near);
+        assertThat(found.get(2).at("/received/id").asText())
+                .startsWith(found.get(3).path("id").asText() + ".");
+        assertThat(inspect("entries --search order-17 --limit 3")).isEqualTo(found.subList(0, 3));
+        String next = terminal.err().strip().replace("for more, add", "");
+        assertThat(inspect("entries --search order-17" + next)).containsExactly(found.get(3));
+        assertThat(partitionsOf("entries --search order-17 --partition " + near))
+                .containsExactly(near);
+        assertThat(exit("", "inspect entries --from 7")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("the next of an earlier page");
+    }
+
+    @Test
+    void timersDeadLettersAndTheStateAreThoseOfAllPartitions() throws IOException {
+        scene.giveUpMails(far);
+        scene.giveUpMails(near);
+        String account = scene.hosts.account("a", far);
+
+        assertThat(partitionsOf("dead-letters mails")).containsExactlyInAnyOrder(far, near);
+        assertThat(partitionsOf("timers")).contains(far, near);
+        assertThat(partitionsOf("state /totals/sent")).containsExactly(0, 1, 2, 3);
+        assertThat(run("inspect state /notes/" + account).lines())
+                .containsExactly("{\"partition\":" + far + ",\"value\":\"<b>tea\"}");
+        assertThat(exit("", "inspect state /notes/none")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("nothing at /notes/none");
+        assertThat(exit("", "inspect outbox mail")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("no outbox of that name");
+        run("outbox drop mails --all");
+        awaitHealthy();
+    }
+
+    /** Waits until the element shows that text, and returns all its text. */
+    private static String awaitText(Chromium browser, String id, String text) {
+        String shown = "document.getElementById('" + id + "')?.innerText";
+        browser.await(shown + "?.includes('" + text + "')");
+        return browser.eval(shown);
+    }
+
+    private static void click(Chromium browser, String label) {
+        String button =
+                "[...document.querySelectorAll('button')].find(b => b.innerText == '"
+                        + label
+                        + "')";
+        browser.await(button);
+        browser.eval("(window.confirm = () => true, " + button + ".click())");
+    }
+
+    @Test
+    void thePageNamesAndMendsTheOutboxesOfAPartitionOnOtherNodes() throws Exception {
+        Optional<Path> program = Chromium.executable();
+        assumeThat(program).as("this test needs Chromium").isPresent();
+        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+            browser.open(scene.url("r1") + "/");
+            scene.stopReports();
+            scene.giveUpMails(far, far, far, near);
+            String name = "ledger-" + far;
+
+            assertThat(awaitText(browser, "problems", name + " (3)"))
+                    .contains("report has stopped in ledger-0, ledger-1, ledger-2, ledger-3");
+            assertThat(awaitText(browser, "health", "2 problems")).contains("4 of 4 partitions");
+            assertThat(awaitText(browser, "outboxes", name + ": 3 dead letters"))
+                    .contains("delivery has stopped");
+            assertThat(browser.eval("document.body.innerText.match(/.*\\btable\\b.*/g)"))
+                    .isEqualTo("Details: the placement table");
+
+            click(browser, "Dead letters of mails");
+            assertThat(awaitText(browser, "items", name)).contains("no mail for", "<b>tea");
+            browser.eval(
+                    "document.querySelector('#items [aria-label^=Retry][aria-label$="
+                            + name
+                            + "]').click()");
+            awaitText(browser, "outboxes", name + ": 2 dead letters");
+            scene.awaitEverywhere("mails", outbox -> outbox.events() == 0);
+
+            int mailed = scene.mailed.get();
+            click(browser, "Retry the dead letters of mails");
+            assertThat(awaitText(browser, "repaired", name + ": retried 2 dead letters."))
+                    .contains("ledger-" + near + ": retried 1 dead letter.", "nothing to do");
+            scene.hosts.await(() -> assertThat(scene.mailed).hasValue(mailed + 3));
+            click(browser, "Resume the stopped outboxes");
+            awaitText(browser, "repaired", "ledger-0, ledger-1, ledger-2, ledger-3: resumed 1");
+            browser.await("document.querySelector('#health').dataset.state == 'healthy'");
+            assertThePageFollowsAnOrder(browser);
+        }
+    }
+
+    private static void assertThePageFollowsAnOrder(Chromium browser) {
+        transfer("order-19-", far, near);
+        click(browser, "Entries");
+        browser.eval("document.querySelector('#search-text').value = 'order-19'");
+        click(browser, "Search");
+        awaitText(browser, "inspected", "Found 2 of");
+        assertThat(awaitText(browser, "items", "received from ledger-" + far))
+                .contains("sent to ledger-" + near);
+    }
+
     @Test
     @Order(Integer.MAX_VALUE)
     void aPartitionThatDoesNotAnswerIsNamedAndTheOthersAreRepaired() {
@@ -238,5 +396,14 @@ class OneViewTest {
         assertThat(status.at("/health/state").asText()).isEqualTo("not-serving");
         assertThat(status.path("unanswered").findValuesAsText("name")).contains(lost).hasSize(2);
         assertThat(run("status")).containsPattern(lost + " +none");
+        // Like a node of a release that lacks this actor.
+        Adapter.toClassic(scene.hosts.host("r4").system())
+                .actorSelection("/system/ringfence.calls-ledger")
+                .tell(PoisonPill.getInstance(), ActorRef.noSender());
+        scene.hosts.await(
+                () ->
+                        assertThat(exit("", "inspect entries --timeout 1s"))
+                                .isEqualTo(Exit.REJECTED));
+        assertThat(terminal.err()).contains("the result lacks " + lost + ": r4 did not answer");
     }
 }

@@ -7,6 +7,9 @@ const COLUMNS = ["Outbox", "Events", "Size", "Next event", "Waiting for", "Dead 
 /** Timers that are due fire within this time, unless something is wrong. */
 const LATE_MILLIS = 1000;
 
+/** Of one outbox. Its partitions mostly have the same problem, at different events. */
+const PROBLEMS_MAX = 3;
+
 function row(outbox) {
   const { name, oldest, oldestPosition, problem } = outbox;
   const position = oldestPosition == null ? "" : "." + oldestPosition;
@@ -25,13 +28,15 @@ export const isMessages = outbox => outbox.name.startsWith("to.");
 function sumRow([name, all]) {
   const sum = field => all.reduce((total, o) => total + (o[field] ?? 0), 0);
   const where = o => o.group + (isMessages(o) ? " " + o.name : "");
-  const notes = (kind, text) => byText(all.filter(text).map(o => [where(o), text(o)]))
-    .map(line => el("span", { class: kind }, line));
+  const sentences = text => byText(all.filter(text).map(o => [where(o), text(o)]));
+  const problems = sentences(o => o.problem);
+  const dead = sentences(o => o.deadLetters && many(o.deadLetters, ...LETTERS));
   const stopped = all.filter(o => o.stopped).length;
-  const dead = notes("warn", o => o.deadLetters && many(o.deadLetters, ...LETTERS));
+  const more = problems.length - PROBLEMS_MAX;
   return { replica: null, away: false,
-    notes: [...notes("bad", o => o.problem),
-      ...(dead.length ? [el("span", {}, ...dead.flatMap(note => [note, " "]))] : [])],
+    notes: [...problems.slice(0, PROBLEMS_MAX).map(text => el("span", { class: "bad" }, text)),
+      ...(more > 0 ? ["And " + more + " more, which ringfence outbox list shows."] : []),
+      ...(dead.length ? [el("span", { class: "warn" }, dead.join(" "))] : [])],
     cells: [
       el("th", { scope: "row" }, name), el("td", {}, count(sum("events"))),
       el("td", {}, bytes(sum("bytes"))),

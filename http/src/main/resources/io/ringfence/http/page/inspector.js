@@ -81,7 +81,8 @@ function messages({ received, sent = [] }) {
 /** Each row of a group with partitions starts with its partition. */
 function rowOf(item) {
   const { cells, notes: lines } = view.row(item);
-  return row(group === null ? cells : [header(nameOf(item.partition)), ...cells], lines);
+  const partition = el("th", { scope: "row", class: "nowrap" }, nameOf(item.partition));
+  return row(group === null ? cells : [partition, ...cells], lines);
 }
 
 function stateRow(item) {

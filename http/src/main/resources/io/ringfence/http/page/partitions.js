@@ -21,11 +21,11 @@ function heading(node) {
     node.liveBytes === null ? null : el("small", {}, bytes(node.liveBytes) + " of heap"));
 }
 
-/** The kind of a cell, and its text. */
+/** The kind of a cell, its text, and perhaps a reason. */
 function role(row, node) {
   const status = row.statuses.find(r => r.replica === node && r.reachable);
-  if (status?.rules?.halted) return ["missing", "halted"];
-  if (status?.quarantine) return ["missing", "quarantined"];
+  if (status?.rules?.halted) return ["missing", "halted", status.rules.halted];
+  if (status?.quarantine) return ["missing", "quarantined", status.quarantine];
   const replica = row.replicas.find(r => r.node === node);
   if (row.move?.to === node) {
     const percent = replica?.receivedPercent ?? null;
@@ -36,7 +36,8 @@ function role(row, node) {
   if (row.move?.from === node && !row.move.grows) return ["moving", "leaving"];
   if (row.leader === node) return ["leading", "leader"];
   if (replica.ready) return ["following", "follower"];
-  return ["missing", replica.role === "failed" ? "failed" : "behind"];
+  if (replica.role === "failed") return ["missing", "failed", status?.serving.reason];
+  return ["missing", row.leader ? "behind" : "no leader"];
 }
 
 function backlog({ waiting, ageMillis, parked, waitsFor }) {
@@ -52,8 +53,8 @@ function line(row, nodes, root) {
     el("th", { scope: "row" }, link(row, nodes, root),
       row.silent ? el("small", { class: "bad" }, "does not answer") : null),
     ...nodes.map(({ node }) => {
-      const [kind, text] = role(row, node);
-      return el("td", {}, kind ? el("span", { class: "cell " + kind }, text) : null);
+      const [kind, text, title] = role(row, node);
+      return el("td", {}, kind ? el("span", { class: "cell " + kind, title }, text) : null);
     }),
     el("td", { class: "number" }, bytes(size)), backlog(row.messages));
 }

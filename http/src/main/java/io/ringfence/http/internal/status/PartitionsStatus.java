@@ -173,7 +173,7 @@ public record PartitionsStatus(
     }
 
     /** The body of {@code /v1/cluster}. Its replicas and members are the nodes. */
-    Map<String, Object> cluster() {
+    public Map<String, Object> cluster() {
         Map<String, Object> body = StatusJson.of(table, serving);
         body.put("table", body.put("health", health()));
         if (replicas().anyMatch(ReplicaStatus::reachable)) {
