@@ -4,6 +4,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.leader.GroupHeap;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderState;
@@ -32,7 +33,8 @@ final class GrowthLedger {
     private static final String RETRY = "a full group gives a retry its answer";
     private static final String TIMERS = "a timer is postponed, and never lost";
 
-    private record Command(Payload payload, Optional<InSession> session) {}
+    /** A {@code message} is from another partition, or was parked. */
+    private record Command(Payload payload, Optional<InSession> session, boolean message) {}
 
     private final SimCluster world;
     private final Map<Long, Command> waiting = new HashMap<>();
@@ -60,9 +62,11 @@ final class GrowthLedger {
     void onLeader(SimNode n, LeaderState before, List<Message> input, List<LeaderAction> actions) {
         for (Message message : input) {
             if (message instanceof Propose m) {
-                waiting.put(m.request(), new Command(m.payload(), m.session()));
+                boolean received = Envelope.of(m.metadata()).isPresent();
+                waiting.put(m.request(), new Command(m.payload(), m.session(), received));
             } else if (message instanceof Acknowledge m && m.command().isPresent()) {
-                waiting.put(m.request(), new Command(m.command().get(), Optional.empty()));
+                boolean parked = m.acknowledgement().outbox().equals(Envelope.PARKED);
+                waiting.put(m.request(), new Command(m.command().get(), Optional.empty(), parked));
             }
         }
         if (before.replication().isEmpty() || n.leader.replication().isEmpty()) return;
@@ -94,6 +98,8 @@ final class GrowthLedger {
         if (entry.content() instanceof Content.Decided c) {
             if (c.events().isEmpty()) return;
             if (growth == Growth.UNKNOWN) growth = SimGrowth.found(entry.id());
+            // A message may use the heap up to the last mark.
+            if (command.message() && growth == Growth.GROWS) growth = Growth.UNKNOWN;
         } else if (wasSent(command, log, Index.of(at.value() - 1))) {
             if (!fits(growth, level)) add("retries in a full group");
             return;
@@ -109,6 +115,8 @@ final class GrowthLedger {
         Ledger.check(command != null, SHRINKS, "a request without a command was rejected");
         String details = command + " at " + level;
         Ledger.check(level.isAtLeast(HeapLevel.FULL), ROOM, details);
+        // What a message sends may fill the heap, whatever it does to the state.
+        if (command.message()) return;
         Ledger.check(SimGrowth.declared(command.payload()) != Growth.NONE, SHRINKS, details);
         Ledger.check(!wasSent(command, log, end), RETRY, details);
         for (Entry entry : log.range(end.max(log.base().index()).next(), log.lastId().index())) {

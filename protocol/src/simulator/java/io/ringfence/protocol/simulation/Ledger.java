@@ -25,6 +25,7 @@ import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,6 +40,8 @@ import java.util.function.Consumer;
  * outside, and so remembers what crashed processes forget.
  */
 final class Ledger {
+    static final String KEPT = "no voter's replica is deleted";
+
     /** One incarnation of a replica's disk. */
     private record Disk(ReplicaId replica, String nonce) {}
 
@@ -61,6 +64,11 @@ final class Ledger {
     private final Map<Long, Long> floors = new HashMap<>();
     private final Map<Long, String> outcomes = new HashMap<>();
     private final Map<EntryId, Log> recoverySources = new HashMap<>();
+    private final Set<Incarnation> deleted = new HashSet<>();
+
+    /** The bootstrap of the latest leader that has committed entries; null before the first. */
+    private Founding group;
+
     private EntryId origin = EntryId.ZERO;
     private long recoveries;
     private long observed;
@@ -249,6 +257,7 @@ final class Ledger {
         Log older = began ? r.log() : before.replication().orElseThrow().log();
         Index from =
                 began ? r.log().base().index() : before.replication().orElseThrow().commitIndex();
+        if (r.commitIndex().isAfter(from)) group = r.founding();
         for (long i = from.value() + 1; i <= r.commitIndex().value(); i++) {
             // An entry may be committed and compacted in the same step.
             boolean cut = i <= r.log().base().index().value();
@@ -274,6 +283,7 @@ final class Ledger {
                 committed.size());
         committed.add(entry.id());
         model.commit(entry);
+        checkVotersKept();
     }
 
     /** The simulated state machine: its state is a hash of all applied entries, in order. */
@@ -382,11 +392,26 @@ final class Ledger {
     }
 
     /** The membership after that many committed entries, and the entry that names it. */
-    NamedMembers members(Founding group, long applied) {
+    NamedMembers membersAfter(long applied) {
         return model.position(Index.of(applied))
                 .members()
                 .filter(named -> named.at().index().isAfter(group.origin().index()))
                 .orElse(new NamedMembers(Members.of(group), EntryId.ZERO));
+    }
+
+    /** Called before a node deletes its replica, because that has moved to other nodes. */
+    void onDeleted(ReplicaState replica) {
+        replica.incarnation().ifPresent(deleted::add);
+        checkVotersKept();
+    }
+
+    private void checkVotersKept() {
+        if (deleted.isEmpty() || committed.isEmpty()) return;
+        Members members = members(group);
+        check(
+                Collections.disjoint(deleted, members.voters().values()),
+                KEPT,
+                Describe.members(members));
     }
 
     /** Whether another incarnation of the replica has become a voter since this one joined. */

@@ -495,7 +495,7 @@ final class SimCluster {
         crash(n);
     }
 
-    private void write(SimNode n, Event event) {
+    void write(SimNode n, Event event) {
         ReplicaState before = n.state;
         n.state = before.apply(event);
         n.journal.add(event);

@@ -62,7 +62,7 @@ final class SimDecisions {
         decider = new SimEffects.Machine();
     }
 
-    void use(Machine machine) {
+    void use(SimGrowth.Decider machine) {
         decider = machine;
     }
 
@@ -76,9 +76,15 @@ final class SimDecisions {
         // The session client would treat a rejection as a lost response.
         boolean refuses = c.session().isEmpty() && c.payload().hashCode() % 4 == 0;
         if (refuses) return EncodedDecision.refused(found, state);
-        Payload event = Payload.utf8(found);
-        return new EncodedDecision<>(
-                List.of(event), event, Optional.empty(), command.id(), null, EntryEffects.NONE);
+        return accepted(state, command.id(), List.of(), EntryEffects.NONE);
+    }
+
+    /** The first event of a decision records the state that it was made in. */
+    static EncodedDecision<EntryId> accepted(
+            EntryId state, EntryId id, List<Payload> further, EntryEffects effects) {
+        List<Payload> events = new ArrayList<>(further);
+        events.add(0, Payload.utf8(state.toString()));
+        return new EncodedDecision<>(events, events.get(0), Optional.empty(), id, null, effects);
     }
 
     // The model of the committed log.

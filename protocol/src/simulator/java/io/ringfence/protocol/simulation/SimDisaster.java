@@ -54,10 +54,7 @@ final class SimDisaster implements SimFeature {
         // The disk that lags most makes the group lose the most.
         sound.sort(Comparator.comparing(n -> n.state.log().lastId()));
         SimNode chosen = sound.get(chance.nextBoolean() ? 0 : chance.nextInt(sound.size()));
-        // All processes stop, and no message of the old group stays in flight.
-        nodes.forEach(run::crash);
-        loseAll();
-        while (!world.links().kept().isEmpty()) run.forget(0);
+        stopAll(run);
         for (SimNode n : nodes) if (n != chosen) run.erase(n);
         for (SimNode n : nodes) n.shelved = null;
         for (SimNode n : nodes) if (n.joins && founders.contains(n.id)) run.found(n);
@@ -69,15 +66,22 @@ final class SimDisaster implements SimFeature {
         if (chance.nextInt(3) == 0) interrupt();
     }
 
-    private void loseAll() {
-        while (!world.links().inFlight().isEmpty()) run.lose(0);
+    /** All processes stop, and no message of the old group stays in flight. */
+    static void stopAll(Simulation run) {
+        run.nodes().forEach(run::crash);
+        loseAll(run);
+        while (!run.world().links().kept().isEmpty()) run.forget(0);
+    }
+
+    private static void loseAll(Simulation run) {
+        while (!run.world().links().inFlight().isEmpty()) run.lose(0);
     }
 
     /** Crashes the leader when only some of the voters have accepted the bootstrap. */
     private void interrupt() {
         long end = run.time().millis() + FOUNDING_MILLIS_MAX;
         while (!isHalfFounded()) if (!run.time().step(end)) return;
-        loseAll();
+        loseAll(run);
         for (SimNode n : nodes) if (n.leading) run.crash(n);
         run.count("recoveries interrupted");
     }

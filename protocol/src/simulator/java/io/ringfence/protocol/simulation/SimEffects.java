@@ -181,7 +181,12 @@ final class SimEffects {
                 new Step(
                         entry.id(),
                         before.pending()
-                                .after(entry.id(), entry.stampMillis(), c.events(), c.effects()),
+                                .after(
+                                        entry.id(),
+                                        entry.stampMillis(),
+                                        c.events(),
+                                        c.effects(),
+                                        c.metadata()),
                         timers(before.timers(), entry, c),
                         outbox(before.outbox(), entry, c),
                         before.format(),

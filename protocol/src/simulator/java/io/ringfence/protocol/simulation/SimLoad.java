@@ -18,6 +18,7 @@ final class SimLoad implements SimFeature {
     private final Simulation run;
     private final SplittableRandom chance;
     private final int requestPercent;
+    private final boolean active;
     private final boolean promotes;
     private final Set<Term> epochs = new TreeSet<>();
     private int steps;
@@ -26,11 +27,12 @@ final class SimLoad implements SimFeature {
         this.run = run;
         this.chance = run.draws().of("load");
         this.requestPercent = 4 + chance.nextInt(16);
+        this.active = run.draws().has("clients", 100);
         this.promotes = run.draws().has("promotes", 30);
     }
 
     private boolean takesRequests(SimNode n) {
-        return n.leading && run.runs(n) && run.process(n).takesRequests();
+        return active && n.leading && run.runs(n) && run.process(n).takesRequests();
     }
 
     @Override

@@ -55,6 +55,10 @@ final class SimNetwork {
         world.links().observeSent(sent::add);
     }
 
+    Weather weather() {
+        return weather;
+    }
+
     /** For the messages of all groups. */
     void set(Weather now) {
         for (SimTurns group : turns.groups()) group.network().weather = now;

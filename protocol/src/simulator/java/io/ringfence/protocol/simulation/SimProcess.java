@@ -138,11 +138,6 @@ final class SimProcess {
         return member;
     }
 
-    /** The nodes that this one takes to be up. */
-    Set<ReplicaId> present() {
-        return present;
-    }
-
     /** The replica starts in a process that is already running {@code other}. */
     void adoptView(SimProcess other) {
         member = other.member;

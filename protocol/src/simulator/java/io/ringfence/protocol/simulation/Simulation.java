@@ -101,6 +101,11 @@ final class Simulation extends SimTurns {
         return faulty;
     }
 
+    /** Outside the faulty phase, clients write at a steady pace. */
+    void setFaulty(boolean now) {
+        faulty = now;
+    }
+
     long stepMillis() {
         return tickMillis() / 2;
     }

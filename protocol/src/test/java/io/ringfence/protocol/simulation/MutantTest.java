@@ -3,6 +3,7 @@ package io.ringfence.protocol.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Invariants;
+import io.ringfence.protocol.partition.PartitionMutant;
 import io.ringfence.protocol.replica.Mutant;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.io.IOException;
@@ -116,6 +117,10 @@ class MutantTest {
     void everyRuleHasAMutant() {
         Set<String> switchedOff = new TreeSet<>();
         for (Mutant mutant : Mutant.values()) switchedOff.addAll(rules(mutant.rules().getClass()));
+        for (PartitionMutant mutant : PartitionMutant.values()) {
+            if (mutant.safety().getClass().isAnonymousClass())
+                switchedOff.addAll(rules(mutant.safety().getClass()));
+        }
         assertThat(switchedOff).containsAll(rules(SafetyRules.class));
     }
 

@@ -1,0 +1,118 @@
+package io.ringfence.protocol.partition;
+
+import io.ringfence.protocol.replica.MessageMutants;
+import io.ringfence.protocol.replica.SafetyRules;
+import java.util.List;
+import java.util.Optional;
+
+/** Each mutant disables one rule that only a simulation run with partitions can miss. */
+public enum PartitionMutant {
+    /** The product as it is. */
+    NONE,
+    /** A message gets its receipt before its entry is committed. */
+    RESPONSE_BEFORE_COMMIT,
+    /** A sender compares its position with the receiver's only when it has a message. */
+    GAPS_NOT_PROBED,
+    /** A decision on a message waits for its receivers, like that on a client's command. */
+    REPLIES_THROTTLED {
+        @Override
+        public SafetyRules safety() {
+            return MessageMutants.REPLIES_THROTTLED;
+        }
+    },
+    /** A full partition rejects messages, like the commands of clients. */
+    FULL_FOR_MESSAGES {
+        @Override
+        public SafetyRules safety() {
+            return MessageMutants.FULL_FOR_MESSAGES;
+        }
+    },
+    /** A node deletes a replica without asking the partition's leader. */
+    DELETION_BY_THE_TABLE {
+        @Override
+        public HostingRules hosting() {
+            return new HostingRules() {
+                @Override
+                boolean mayDelete(String node, Evidence evidence) {
+                    return evidence.current();
+                }
+            };
+        }
+    },
+    /** A node bootstraps a partition by its own copy of the table. */
+    BOOTSTRAP_BY_A_STALE_TABLE {
+        @Override
+        public HostingRules hosting() {
+            return new HostingRules() {
+                @Override
+                boolean mayBootstrap(Optional<Evidence> evidence) {
+                    return true;
+                }
+            };
+        }
+    },
+    /** A node whose copy of the table lacks the bootstrap does not run its data. */
+    DATA_AWAITS_THE_TABLE {
+        @Override
+        public HostingRules hosting() {
+            return new HostingRules() {
+                @Override
+                boolean runsWithoutTable(Held held) {
+                    return false;
+                }
+            };
+        }
+    },
+    /** The initial nodes remain the voters of the table. */
+    INITIAL_VOTERS_STAY {
+        @Override
+        public TableVoters voters() {
+            return new TableVoters() {
+                @Override
+                List<String> wanted(Placement table, List<String> voters, List<String> learners) {
+                    return voters;
+                }
+            };
+        }
+    },
+    /** No node is ready while the table has no leader. */
+    READINESS_AWAITS_THE_TABLE {
+        @Override
+        public ReadinessRules readiness() {
+            return new ReadinessRules() {
+                @Override
+                boolean awaitsTable(boolean serves, boolean ready) {
+                    return !serves || !ready;
+                }
+            };
+        }
+    },
+    /** A node is not ready while one of its partitions has no majority. */
+    READINESS_AWAITS_ALL {
+        @Override
+        public ReadinessRules readiness() {
+            return new ReadinessRules() {
+                @Override
+                boolean awaits(State own, boolean majority) {
+                    return own != State.READY;
+                }
+            };
+        }
+    };
+
+    public SafetyRules safety() {
+        return SafetyRules.ALL;
+    }
+
+    public HostingRules hosting() {
+        return HostingRules.ALL;
+    }
+
+    public TableVoters voters() {
+        return TableVoters.ALL;
+    }
+
+    public ReadinessRules readiness() {
+        return ReadinessRules.ALL;
+    }
+}

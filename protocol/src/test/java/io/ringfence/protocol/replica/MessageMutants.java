@@ -1,0 +1,24 @@
+package io.ringfence.protocol.replica;
+
+import io.ringfence.protocol.log.Growth;
+
+/** The mutants of the rules that let messages between partitions drain. */
+public final class MessageMutants {
+    public static final SafetyRules REPLIES_THROTTLED =
+            new SafetyRules() {
+                @Override
+                public boolean waitsForReceivers(boolean accepted) {
+                    return true;
+                }
+            };
+
+    public static final SafetyRules FULL_FOR_MESSAGES =
+            new SafetyRules() {
+                @Override
+                public Growth growthOfMessage(Growth growth) {
+                    return growth;
+                }
+            };
+
+    private MessageMutants() {}
+}

@@ -1,0 +1,258 @@
+package io.ringfence.protocol.simulation;
+
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.partition.MessageCut;
+import io.ringfence.protocol.partition.PartitionMutant;
+import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.PlacementChange;
+import io.ringfence.protocol.partition.Planner;
+import io.ringfence.protocol.partition.Row;
+import io.ringfence.protocol.simulation.SimMessageMachine.Traffic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * The simulation run with partitions for one seed. It has the phases of a {@link Simulation}:
+ *
+ * <ol>
+ *   <li>The features of the groups inject their faults in turn, while an operator adds and drains
+ *       nodes, and may have to recover the cluster.
+ *   <li>Some nodes heal, and each partition that has a majority among them has to serve.
+ *   <li>Everything heals. All messages have to drain, and the placement has to come to rest.
+ *   <li>Single faults hit the healed cluster, and then one of its groups.
+ * </ol>
+ */
+final class PartitionSimulation {
+    static final String DRAIN = "accepted messages drain";
+    static final String CONSISTENT = "the partitions agree on their messages";
+    private static final String REST = "a healed cluster comes to rest";
+
+    private static final long REST_MILLIS = 180_000;
+
+    /** Parked messages are retried at least every 32 s. */
+    private static final long DRAIN_MILLIS = 90_000;
+
+    private static final long REQUEST_MILLIS = 500;
+
+    private final SimChance draws;
+    private final SimPartitions cluster;
+    private final Simulation table;
+    private final SimOperator operator;
+    private final SimOutages outages;
+    private final SplittableRandom chance;
+
+    PartitionSimulation(PartitionMutant rules, SimChance draws, SimPartitions.Size size) {
+        this.draws = draws;
+        this.cluster = new SimPartitions(rules, draws, size);
+        this.table = cluster.table;
+        this.operator = new SimOperator(cluster);
+        this.outages = new SimOutages(cluster);
+        this.chance = draws.of("partitions");
+    }
+
+    long millis() {
+        return table.time().millis();
+    }
+
+    /** Returns how often each counted event occurred. */
+    SortedMap<String, Long> run() {
+        List<Simulation> groups = cluster.groups();
+        table.time().pass(1);
+        groups.forEach(Simulation::beforeStart);
+        if (draws.has("calm start", 70)) startCalmly();
+        else table.nodes().forEach(table::start);
+        injectFaults(groups);
+        if (groups.stream().allMatch(Simulation::endFaults)) {
+            if (draws.has("blackout after faults", 40)) outages.blackout();
+            else outages.healSome();
+            rest();
+            scenarios(groups);
+        }
+        SortedMap<String, Long> counts = cluster.messages.counts();
+        groups.forEach(
+                group ->
+                        group.end()
+                                .forEach((event, times) -> counts.merge(event, times, Long::sum)));
+        return counts;
+    }
+
+    /** Just after the bootstrap, a node's disk has the least of the table. */
+    private void startCalmly() {
+        SimNetwork.Weather weather = table.network().weather();
+        cluster.groups().forEach(group -> group.setFaulty(false));
+        cluster.heal(table.nodes());
+        cluster.require(
+                "all partitions bootstrap",
+                REST_MILLIS,
+                () -> cluster.partitions().stream().allMatch(each -> each.leader().isPresent()));
+        if (draws.has("early blackout", 30)) {
+            table.pass(chance.nextInt(200));
+            outages.blackout();
+            cluster.heal(table.nodes());
+        }
+        table.network().set(weather);
+        cluster.groups().forEach(group -> group.setFaulty(true));
+    }
+
+    private void injectFaults(List<Simulation> groups) {
+        int steps = 2 * table.faultySteps();
+        boolean recovers = draws.has("two lost disks", 30);
+        for (int step = 0; step < steps; step++) {
+            groups.get(step % groups.size()).faultyStep();
+            operator.onFaultyStep();
+            if (recovers && step == steps / 2) new SimRecovery(cluster).strike();
+        }
+    }
+
+    private void scenarios(List<Simulation> groups) {
+        if (draws.has("lost zone", 50)) then(outages::loseZone);
+        if (draws.has("full of messages", 20)) fillHeaps();
+        if (draws.has("dead node drained", 20)) then(this::drainDeadNode);
+        if (draws.has("late recovery", 25)) then(new SimRecovery(cluster)::strike);
+        // These scenarios have time limits, in which nothing else moves a leader.
+        Simulation group = groups.get(chance.nextInt(groups.size()));
+        if (!group.draws().has("clients", 100)) return;
+        cluster.places = false;
+        group.converge("progress after the heal");
+        group.afterHealing();
+    }
+
+    private void then(Runnable scenario) {
+        cluster.traffic = Traffic.ANY;
+        table.pass(REQUEST_MILLIS);
+        scenario.run();
+        rest();
+    }
+
+    /** The heaps are full of the messages that a backup has held up. */
+    private void fillHeaps() {
+        cluster.traffic = Traffic.NOT_GROWING;
+        repeat(
+                REST,
+                () -> operator.submit(new PlacementChange.Pause()),
+                () -> cluster.placement().pause() != 0);
+        table.pass(SimRequests.TIMEOUT_MILLIS);
+        table.nodes().forEach(n -> table.heap(n, HeapLevel.FULL));
+        table.pass(SimRequests.TIMEOUT_MILLIS);
+        repeat(
+                REST,
+                () -> operator.submit(new PlacementChange.Resume(cluster.placement().pause())),
+                () -> cluster.placement().pause() == 0);
+        cluster.require(DRAIN + ", in full heaps", DRAIN_MILLIS, this::isDrained);
+        table.count("full heaps drained");
+        rest();
+    }
+
+    private void drainDeadNode() {
+        SimNode dead = cluster.nodes().get(chance.nextInt(cluster.nodes().size()));
+        table.crash(dead);
+        repeat(
+                "a dead node can be drained",
+                () -> operator.drain(dead.id.name(), true),
+                () -> cluster.placement().replicasOn(dead.id.name()) == 0);
+        table.count("dead nodes drained");
+    }
+
+    /** An operator repeats a request until the condition holds. */
+    private void repeat(String property, Runnable request, BooleanSupplier condition) {
+        for (long left = REST_MILLIS;
+                left > 0 && !condition.getAsBoolean();
+                left -= REQUEST_MILLIS) {
+            request.run();
+            table.pass(REQUEST_MILLIS);
+        }
+        Ledger.check(condition.getAsBoolean(), property, unrest().orElse("") + cluster.summary());
+    }
+
+    /** No new messages are sent meanwhile, so a gap has to show without them. */
+    private void rest() {
+        cluster.heal(table.nodes());
+        cluster.traffic = Traffic.NONE;
+        cluster.corrected = true;
+        repeat(REST, operator::complete, () -> unrest().isEmpty());
+        cluster.require(DRAIN, DRAIN_MILLIS, this::isDrained);
+        if (table.await(table.servingMillis(), () -> conflicts().isEmpty())) return;
+        throw new PropertyViolation(CONSISTENT, conflicts() + cluster.summary());
+    }
+
+    private IntStream partitions() {
+        return IntStream.range(0, cluster.partitions().size());
+    }
+
+    private boolean isDrained() {
+        return partitions().allMatch(p -> cluster.effects(p).outboxes().isEmpty());
+    }
+
+    private List<String> conflicts() {
+        int count = cluster.partitions().size();
+        List<String> conflicts =
+                new ArrayList<>(
+                        MessageCut.conflicts(
+                                partitions()
+                                        .mapToObj(p -> MessageCut.of(cluster.effects(p), count))
+                                        .toList()));
+        partitions()
+                .filter(p -> !cluster.messages.isDrained(p))
+                .forEach(p -> conflicts.add("partition " + p + " misses a message"));
+        return conflicts;
+    }
+
+    /** What keeps the placement from being at rest. */
+    private Optional<String> unrest() {
+        Placement placement = cluster.placement();
+        Set<String> all = new TreeSet<>(SimPartitions.names(cluster.nodes()));
+        if (!all.equals(new TreeSet<>(placement.hosts())))
+            return Optional.of("not all nodes are hosts");
+        if (!table.isHealthy()) return Optional.of("the table is not healthy");
+        return SimDuties.tableChange(
+                        cluster,
+                        table.leader().orElseThrow(),
+                        placement,
+                        table.members().orElseThrow())
+                .map(change -> "the table needs " + change)
+                .or(
+                        () ->
+                                partitions()
+                                        .mapToObj(
+                                                p ->
+                                                        unrest(placement, p)
+                                                                .map(
+                                                                        why ->
+                                                                                "partition "
+                                                                                        + p
+                                                                                        + " "
+                                                                                        + why))
+                                        .flatMap(Optional::stream)
+                                        .findFirst())
+                .or(
+                        () ->
+                                new Planner(placement, all, new TreeSet<>(), (node, p) -> true)
+                                        .next()
+                                        .map(change -> "the planner has " + change));
+    }
+
+    private Optional<String> unrest(Placement placement, int p) {
+        Row row = placement.rows().get(p);
+        Simulation group = cluster.partitions().get(p);
+        List<String> nodes = row.nodes().stream().sorted().toList();
+        if (row.move().isPresent() || nodes.size() != 3)
+            return Optional.of("has to move or to grow");
+        if (!group.isHealthy()) return Optional.of("is not healthy");
+        if (!group.members().orElseThrow().all().stream()
+                .map(ReplicaId::name)
+                .toList()
+                .equals(nodes)) return Optional.of("has other members than its row");
+        if (!SimPartitions.names(group.nodes().stream().filter(n -> !n.journal.isEmpty()).toList())
+                .equals(nodes)) return Optional.of("has data on other nodes than its row");
+        boolean led = group.leader().orElseThrow().id.name().equals(row.nodes().get(0));
+        return led ? Optional.empty() : Optional.of("is not led by its first node");
+    }
+}

@@ -1,0 +1,126 @@
+package io.ringfence.protocol.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.protocol.partition.PartitionMutant;
+import io.ringfence.protocol.simulation.SimPartitions.Size;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Runs {@link PartitionSimulation}: one seed for each 20 of {@code -Dseeds}, or {@code -Dseed=7}.
+ */
+@Tag("ci")
+class PartitionSimulationTest {
+    private static final long ONLY = Long.getLong("seed", 0);
+    private static final long SEEDS = Math.max(1, Long.getLong("seeds", 300) / 20);
+
+    /** The number of seeds that reach all events. */
+    private static final int MANY = 15;
+
+    private static final int SEEDS_FOR_A_MUTANT = 300;
+
+    @Test
+    void everyPropertyHoldsWithPartitions() {
+        Map<String, Long> counts = new TreeMap<>();
+        for (long seed = Math.max(1, ONLY); seed <= (ONLY > 0 ? ONLY : SEEDS); seed++) {
+            SimChance draws = new SimChance(seed);
+            run(seed, draws, Size.drawn(draws))
+                    .forEach((event, times) -> counts.merge(event, times, Long::sum));
+        }
+        if (ONLY > 0 || SEEDS < MANY) return;
+        assertThat(counts)
+                .containsKeys(
+                        "messages",
+                        "messages to the own partition",
+                        "parked messages decided",
+                        "StartMove",
+                        "Withdraw",
+                        "Demote",
+                        "replicas deleted",
+                        "leaders moved",
+                        "majorities checked",
+                        "partitions recovered",
+                        "gaps");
+    }
+
+    @Test
+    void manyPartitionsMoveBetweenManyNodes() {
+        long seed = Math.max(1, ONLY);
+        SimChance draws = with(seed, "calm start, zones, drains");
+        Size size =
+                new Size(5, Integer.getInteger("nodes", 12), Integer.getInteger("partitions", 16));
+        assertThat(run(seed, draws, size)).containsKeys("messages", "replicas deleted");
+    }
+
+    private static Map<String, Long> run(long seed, SimChance draws, Size size) {
+        PartitionSimulation simulation = new PartitionSimulation(PartitionMutant.NONE, draws, size);
+        try {
+            return simulation.run();
+        } catch (RuntimeException e) {
+            String report =
+                    """
+                    seed %d, at %d ms: %s
+                    features: %s, %s
+                    replay: mvn -pl api,protocol test -Dtest=PartitionSimulationTest -Dseed=%d\
+                    """;
+            throw new AssertionError(
+                    report.formatted(seed, simulation.millis(), e.getMessage(), size, draws, seed),
+                    e);
+        }
+    }
+
+    /**
+     * The search starts with the seed that found the mutant last, and has the features it needs.
+     */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    RESPONSE_BEFORE_COMMIT     | 1 | leaves a gap       | calm start, usurper
+                    GAPS_NOT_PROBED            | 1 | agree on their     | late recovery
+                    REPLIES_THROTTLED          | 1 | messages drain     | calm start
+                    FULL_FOR_MESSAGES          | 1 | messages drain     | full of messages
+                    DELETION_BY_THE_TABLE      | 1 | replica is deleted | calm start, drains
+                    BOOTSTRAP_BY_A_STALE_TABLE | 1 | one leader         | one initial node, lost disk, no snapshots
+                    DATA_AWAITS_THE_TABLE      | 1 | a majority serves  | calm start, early blackout, four initial nodes
+                    INITIAL_VOTERS_STAY        | 1 | three zones        | zones, lost zone, four initial nodes
+                    READINESS_AWAITS_THE_TABLE | 1 | takes traffic      | calm start, early blackout, four initial nodes
+                    READINESS_AWAITS_ALL       | 1 | takes traffic      | calm start, early blackout, four initial nodes
+                    """)
+    void theSimulatorFindsEachMutant(
+            PartitionMutant mutant, long known, String property, String features) {
+        long seed = known;
+        while (!violation(mutant, with(seed, features)).contains(property)) {
+            assertThat(++seed)
+                    .as("the seeds tried for %s", mutant)
+                    .isLessThan(known + SEEDS_FOR_A_MUTANT);
+        }
+        if (seed == known) return;
+        // The violation must be due to the mutant.
+        assertThat(violation(PartitionMutant.NONE, with(seed, features))).isEmpty();
+        System.out.println("To skip the search, give " + mutant + " the seed " + seed);
+    }
+
+    private static SimChance with(long seed, String features) {
+        SimChance draws = new SimChance(seed);
+        for (String each : features.split(", ", -1))
+            draws.with(each.replaceFirst("^no ", ""), !each.startsWith("no "));
+        return draws;
+    }
+
+    /** The property that the run violates; empty if there is none. */
+    private static String violation(PartitionMutant mutant, SimChance draws) {
+        try {
+            new PartitionSimulation(mutant, draws, Size.drawn(draws)).run();
+            return "";
+        } catch (PropertyViolation e) {
+            return e.property();
+        }
+    }
+}
