@@ -3,9 +3,13 @@ package io.ringfence.app;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.internal.partition.StoredTable;
 import io.ringfence.internal.replica.StoppedReplica;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.BorrowedPostgres;
+import io.ringfence.persistence.ChunkFailure;
+import io.ringfence.persistence.ChunkStores;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Journal;
@@ -16,10 +20,12 @@ import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.inspection.JournalInspection;
 import io.ringfence.persistence.journal.StoreRecord;
 import io.ringfence.persistence.snapshot.ChunksFinding.Verdict;
+import io.ringfence.persistence.snapshot.ReplicaRows;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.GroupRecovery;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.io.DataInputStream;
@@ -31,19 +37,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * A stopped node that an operator has opened: its data directory is locked, its database runs, and
- * its replica is loaded.
+ * A stopped node that an operator has opened: its data directory is locked, and its database runs.
+ * Its replicas are loaded one at a time, so that a small heap is enough.
  */
 public final class StoppedNode implements AutoCloseable {
     private final Hold hold;
     private final Database database;
     private final GroupReplica id;
     private final Config config;
-    private final StoppedReplica opened;
+    private Optional<Loaded> loaded = Optional.empty();
+
+    private record Loaded(String group, StoppedReplica replica) {}
+
+    /** What the database must have of the replica that the operator named. */
+    private enum Expected {
+        /** Its data, or that of one of its partitions. */
+        DATA,
+        /** No data of it, but perhaps of other groups. */
+        ROOM,
+        /** As {@link #ROOM}, and the tables may be missing. */
+        NOTHING
+    }
 
     /** The locks that exclude other processes, and the embedded database server. */
     private record Hold(
@@ -64,7 +85,6 @@ public final class StoppedNode implements AutoCloseable {
         this.database = database;
         this.id = id;
         this.config = config;
-        this.opened = StoppedReplica.open(config, id.group(), id.replica());
     }
 
     /**
@@ -82,7 +102,7 @@ public final class StoppedNode implements AutoCloseable {
             throws InterruptedException {
         DataDirectory directory =
                 DataDirectory.reopen(path, id.group(), id.replica(), external.isEmpty());
-        return open(id, directory, external, file, true);
+        return open(id, directory, external, file, Expected.DATA);
     }
 
     /**
@@ -98,9 +118,21 @@ public final class StoppedNode implements AutoCloseable {
         DataDirectory directory = DataDirectory.open(path, id.group(), id.replica());
         if (external.isEmpty() && Files.exists(directory.postgres())) {
             directory.close();
-            throw new StartupException(path + " has data already: name an empty directory");
+            throw new StartupException(path + " has data already: name a new directory");
         }
-        return open(id, directory, external, file, false);
+        return open(id, directory, external, file, Expected.NOTHING);
+    }
+
+    /** Like {@link #create}, but the directory may hold replicas of other groups. */
+    public static StoppedNode extend(
+            GroupReplica id, Path path, Optional<Database> external, Config file)
+            throws InterruptedException {
+        if (!DataDirectory.isShared(path, id.group(), external.isEmpty())) {
+            return create(id, path, external, file);
+        }
+        DataDirectory directory =
+                DataDirectory.reopen(path, id.group(), id.replica(), external.isEmpty());
+        return open(id, directory, external, file, Expected.ROOM);
     }
 
     private static StoppedNode open(
@@ -108,22 +140,22 @@ public final class StoppedNode implements AutoCloseable {
             DataDirectory directory,
             Optional<Database> external,
             Config file,
-            boolean hasRows)
+            Expected expected)
             throws InterruptedException {
         Hold hold = hold(id, directory, external, ConfigFactory.load(file));
         try {
             Database database =
                     external.orElseGet(hold.embedded().map(BorrowedPostgres::database)::get);
-            if (!hasRows) Schema.prepare(database);
-            requireRows(database, id, hasRows);
+            boolean isNew = expected == Expected.NOTHING;
+            if (isNew) Schema.prepare(database);
+            if (expected == Expected.DATA) requireData(database, id, true);
+            else requireRoom(database, id);
             StoreRecord store = new StoreRecord(directory.path(), directory.postgres());
             // A restore records the store that the operator named, in place of an earlier one.
-            if (!hasRows) external.ifPresentOrElse(store::record, store::recordEmbedded);
+            if (isNew) external.ifPresentOrElse(store::record, store::recordEmbedded);
             else if (external.isEmpty()) store.checkEmbedded();
             else store.check(database, List.of(id.persistenceId()));
-            Config config =
-                    Journal.configure(
-                            standaloneConfig(id, file), database, id.group(), id.replica());
+            Config config = Journal.configure(standaloneConfig(id, file), database);
             return new StoppedNode(hold, database, id, config);
         } catch (RuntimeException e) {
             hold.close();
@@ -159,22 +191,40 @@ public final class StoppedNode implements AutoCloseable {
         return RingfenceConfig.load(overrides.withFallback(file));
     }
 
-    private static void requireRows(Database database, GroupReplica id, boolean wanted) {
+    private static List<String> persistenceIds(Database database) {
         try (JournalInspection inspection = JournalInspection.of(database)) {
-            List<String> all = inspection.persistenceIds();
-            if (all.contains(id.persistenceId()) == wanted) return;
-            String what = "replica '%s' of group '%s'".formatted(id.replica(), id.group());
-            if (!wanted) throw new StartupException(database + " already has data of " + what);
-            String others =
-                    all.stream().map(StoppedNode::describe).collect(Collectors.joining(", "));
-            throw new StartupException(
-                    database
-                            + " has no data of "
-                            + what
-                            + (all.isEmpty()
-                                    ? ""
-                                    : ", but " + others + ": name one with --replica and --group"));
+            return inspection.persistenceIds();
         }
+    }
+
+    private static void requireRoom(Database database, GroupReplica id) {
+        if (!persistenceIds(database).contains(id.persistenceId())) return;
+        throw new StartupException(
+                "%s already has data of replica %s. If that is not needed: %s"
+                        .formatted(database, describe(id.persistenceId()), emptying(id)));
+    }
+
+    private static String emptying(GroupReplica id) {
+        return GroupRecovery.emptyCommand(id.group(), id.replica());
+    }
+
+    private static void requireData(Database database, GroupReplica id, boolean orPartitions) {
+        List<String> all = persistenceIds(database);
+        if (all.contains(id.persistenceId())) return;
+        if (orPartitions && !groups(id, all).isEmpty()) return;
+        String others = all.stream().map(StoppedNode::describe).collect(Collectors.joining(", "));
+        throw new StartupException(
+                database
+                        + " has no data of replica "
+                        + describe(id.persistenceId())
+                        + (all.isEmpty()
+                                ? ""
+                                : ", but " + others + ": name one with --replica and --group"));
+    }
+
+    /** Throws a {@link StartupException} unless the replica that the operator named has data. */
+    public void requireData() {
+        requireData(database, id, false);
     }
 
     /** See {@link Journal#persistenceId}. */
@@ -185,32 +235,63 @@ public final class StoppedNode implements AutoCloseable {
                 : persistenceId;
     }
 
+    /** Of the group that the operator named and of its partitions, those that have data here. */
+    public List<String> groups() {
+        return groups(id, persistenceIds(database));
+    }
+
+    private static List<String> groups(GroupReplica id, List<String> persistenceIds) {
+        Stream<String> partitions =
+                IntStream.range(0, Partition.COUNT_MAX)
+                        .mapToObj(p -> Partition.name(id.group(), p));
+        return Stream.concat(Stream.of(id.group()), partitions)
+                .filter(
+                        group ->
+                                persistenceIds.contains(Journal.persistenceId(group, id.replica())))
+                .toList();
+    }
+
+    private StoppedReplica replica(String group) {
+        if (loaded.filter(open -> open.group().equals(group)).isEmpty()) {
+            unload();
+            Config own = Journal.configure(config, database, group, id.replica());
+            loaded = Optional.of(new Loaded(group, StoppedReplica.open(own, group, id.replica())));
+        }
+        return loaded.orElseThrow().replica();
+    }
+
+    private void unload() {
+        loaded.ifPresent(open -> open.replica().close());
+        loaded = Optional.empty();
+    }
+
     /**
-     * The state of the replica.
+     * The state of this node's replica of a group.
      *
      * @throws StartupException when its journal cannot be read
      */
-    public ReplicaState state() {
+    public ReplicaState state(String group) {
         try {
-            return opened.state();
+            return replica(group).state();
         } catch (CompletionException e) {
             throw new StartupException(
-                    "the journal of replica "
-                            + id.replica()
-                            + " cannot be read: "
-                            + e.getCause().getMessage(),
+                    "the journal of replica %s cannot be read: %s. If it is damaged: %s"
+                            .formatted(
+                                    id.replica(),
+                                    e.getCause().getMessage(),
+                                    emptying(new GroupReplica(group, id.replica()))),
                     e);
         }
     }
 
     /** Why no snapshot can restore the state machine; empty if one can, or none is needed. */
-    public Optional<String> flaw() {
-        List<EntryId> named = state().snapshots().ids().stream().map(SnapshotId::at).toList();
+    public Optional<String> flaw(String group) {
+        List<EntryId> named = state(group).snapshots().ids().stream().map(SnapshotId::at).toList();
         if (named.isEmpty()) return Optional.empty();
         boolean[] intact = {false};
         try (JournalInspection inspection = JournalInspection.of(database)) {
             inspection.chunks(
-                    id.persistenceId(),
+                    Journal.persistenceId(group, id.replica()),
                     found ->
                             intact[0] |=
                                     named.contains(found.entryId())
@@ -221,68 +302,76 @@ public final class StoppedNode implements AutoCloseable {
         return Optional.of("its snapshot at " + all + " is missing or damaged");
     }
 
+    /** The number of partitions; 0 unless the group's replica is a placement table that has it. */
+    public int partitions() {
+        return StoredTable.partitions(
+                state(id.group()),
+                () -> ChunkStores.of(config).open(id.group(), id.replica(), ownership()));
+    }
+
     /**
-     * Durably makes the replica the recovery source, if the protocol allows it.
+     * Durably makes a replica the recovery source, if the protocol allows it.
      *
      * @param quarantined whether a quarantined replica is accepted
      * @throws CompletionException when it is unknown whether the change was written
      */
-    public void foundAnew(boolean quarantined) {
+    public void foundAnew(String group, boolean quarantined) {
         String nonce = UUID.randomUUID().toString();
-        opened.tell(new Local.FoundAnew(nonce, quarantined, System.currentTimeMillis()));
+        replica(group).tell(new Local.FoundAnew(nonce, quarantined, System.currentTimeMillis()));
     }
 
     /**
-     * Restores a backup into an empty replica, and makes that replica the recovery source.
+     * Writes the events of a rule to a replica's journal, all or none.
+     *
+     * @throws CompletionException when it is unknown whether they were written
+     */
+    public void write(String group, Function<ReplicaState, List<Event>> rule) {
+        replica(group).write(rule);
+    }
+
+    /**
+     * Deletes the journal and the snapshots of one replica, all or none.
+     *
+     * @throws ChunkFailure.Unavailable when it is unknown whether they were deleted
+     */
+    public void empty(String group) {
+        unload();
+        new ReplicaRows(database).delete(Journal.persistenceId(group, id.replica()), ownership());
+    }
+
+    private Ownership ownership() {
+        return hold.lock().<Ownership>map(lock -> lock).orElse(Ownership.BY_DIRECTORY);
+    }
+
+    /**
+     * Restores a backup into the empty replica of its group, and makes that the recovery source.
      *
      * @param in positioned after the header
      * @param progress receives the number of bytes written so far
-     * @throws StartupException when the backup is damaged
+     * @throws StartupException when the backup is damaged, or the replica has data
      * @throws CompletionException when it is unknown whether the backup was restored
      */
     public void restore(BackupHeader saved, DataInputStream in, LongConsumer progress)
             throws IOException {
-        state();
-        write(id, config, opened, saved, in, progress);
-    }
-
-    /** Like {@link #restore}, for a partition of this node's group. */
-    public void restorePartition(BackupHeader saved, DataInputStream in) throws IOException {
-        GroupReplica partition = new GroupReplica(saved.group(), id.replica());
-        requireRows(database, partition, false);
-        Config own = Journal.configure(config, database, partition.group(), partition.replica());
-        try (StoppedReplica replica =
-                StoppedReplica.open(own, partition.group(), partition.replica())) {
-            replica.state();
-            write(partition, own, replica, saved, in, bytes -> {});
-        }
-    }
-
-    private void write(
-            GroupReplica target,
-            Config settings,
-            StoppedReplica replica,
-            BackupHeader saved,
-            DataInputStream in,
-            LongConsumer progress)
-            throws IOException {
+        GroupReplica target = new GroupReplica(saved.group(), id.replica());
+        requireRoom(database, target);
+        state(target.group());
         Snapshot initial = GroupRecovery.asFirstEntry(saved.snapshot(), System.currentTimeMillis());
         BackupHeader header = new BackupHeader(saved.group(), saved.founding(), initial);
-        Ownership ownership = hold.lock().<Ownership>map(l -> l).orElse(Ownership.BY_DIRECTORY);
         try {
-            Restoration.write(settings, ownership, target, header, in, progress);
+            Restoration.write(config, ownership(), target, header, in, progress);
         } catch (StartupException e) {
-            String path = hold.directory().path().toString();
             throw new StartupException(
-                    e.getMessage() + "; empty " + path + " before you try again", e);
+                    e.getMessage() + "; before you try again, run " + emptying(target), e);
         }
         String nonce = UUID.randomUUID().toString();
-        replica.tell(new Local.RestoreBackup(nonce, header.founding(), header.snapshot()));
+        replica(target.group())
+                .tell(new Local.RestoreBackup(nonce, header.founding(), header.snapshot()));
     }
 
     @Override
     public void close() {
-        opened.close();
+        unload();
         hold.close();
     }
 }

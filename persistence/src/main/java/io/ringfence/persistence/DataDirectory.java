@@ -102,6 +102,13 @@ public final class DataDirectory implements AutoCloseable {
                 directory, List.of(group, groupOf(directory)), replica, "name it with --replica");
     }
 
+    /** Whether the directory has a database, or belongs to a replica of another group. */
+    public static boolean isShared(Path directory, String group, boolean embedded) {
+        if (!Files.exists(directory.resolve(IDENTITY))) return false;
+        return (embedded && Files.exists(postgresOf(directory)))
+                || !groupOf(directory).equals(group);
+    }
+
     private static String groupOf(Path directory) {
         Path identity = directory.resolve(IDENTITY);
         try {

@@ -17,6 +17,7 @@ import io.ringfence.app.command.data.PutCommand;
 import io.ringfence.app.command.data.TransactionCommand;
 import io.ringfence.app.command.data.WatchCommand;
 import io.ringfence.app.command.local.DemoCommand;
+import io.ringfence.app.command.local.EmptyReplicaCommand;
 import io.ringfence.app.command.local.JournalCommand;
 import io.ringfence.app.command.local.NodeCommand;
 import io.ringfence.app.command.local.RecoveryCommands;
@@ -95,6 +96,7 @@ final class CommandTree {
                     Map.entry("journal", JournalCommand.class),
                     Map.entry("journal inspect", JournalCommand.Inspect.class),
                     Map.entry("recover-group", RecoveryCommands.RecoverGroup.class),
+                    Map.entry("empty-replica", EmptyReplicaCommand.class),
                     Map.entry("completion", HelpCommands.Completion.class),
                     Map.entry("help", HelpCommands.Explain.class),
                     Map.entry("version", HelpCommands.Version.class));

@@ -176,7 +176,7 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
     private void reportDuplicate(Member other) {
         String template =
                 "replica %s runs at %s already, and this node at %s is a second one: is its data a"
-                        + " copy? Stop one of them and empty its data directory";
+                        + " copy? Stop one of them, and never start the copy again";
         String here = cluster.selfMember().address().toString();
         group.tell(
                 new GroupActorMessage.Duplicate(

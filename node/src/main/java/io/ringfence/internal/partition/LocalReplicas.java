@@ -22,7 +22,7 @@ import io.ringfence.protocol.partition.HostingRules;
 import io.ringfence.protocol.partition.HostingRules.Evidence;
 import io.ringfence.protocol.partition.HostingRules.Held;
 import io.ringfence.protocol.partition.Placement;
-import io.ringfence.protocol.partition.PlacementChange;
+import io.ringfence.protocol.partition.RecoveryRules;
 import io.ringfence.protocol.partition.Row;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,10 +136,15 @@ final class LocalReplicas<C, R> {
     }
 
     private void step(int p, Row row, Optional<Evidence> evidence) {
+        if (held[p] == Held.FOUNDER
+                && RecoveryRules.isOutdated(running.get(p).shared().roster(), row)) {
+            held[p] = Held.JOINER;
+        }
         switch (HostingRules.ALL.next(row, host.here(), held[p], evidence)) {
-            case NONE ->
-                    evidence.ifPresentOrElse(
-                            any -> errands.rest(new Subject(p), RETRY), () -> recover(p, row));
+            case NONE -> {
+                recover(p);
+                if (evidence.isPresent()) errands.rest(new Subject(p), RETRY);
+            }
             case CONFIRM -> confirm(p);
             case START_JOINER -> start(p, Roster.joining(host.nameOf(p)), Held.JOINER);
             case START_FOUNDER ->
@@ -154,11 +159,14 @@ final class LocalReplicas<C, R> {
     }
 
     /** After {@code recover-group}, the empty replicas of the row have to bootstrap again. */
-    private void recover(int p, Row row) {
+    private void recover(int p) {
         RunningReplica<C, R> replica = running.get(p);
-        if (replica == null || !row.bootstrapped() || !replica.isRecoverySource()) return;
-        errands.run(
-                new Subject(p), table.submit(new PlacementChange.Recover(p), TableClient.TIMEOUT));
+        if (replica == null || !replica.isRecoverySource()) return;
+        RecoveryRules.rowChange(table.newest(), p, host.here(), view.get().up())
+                .ifPresent(
+                        change ->
+                                errands.run(
+                                        new Subject(p), table.submit(change, TableClient.TIMEOUT)));
     }
 
     private void confirm(int p) {

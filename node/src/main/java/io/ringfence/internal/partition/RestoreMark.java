@@ -58,7 +58,7 @@ public record RestoreMark(String backup, int partitions, List<String> voters) {
     Optional<String> conflictWith(Layout layout) {
         if (backup.isEmpty()) {
             return Optional.of(
-                    "its restore did not complete: empty its data directory, and restore again");
+                    "its restore did not complete: restore again, into a new data directory");
         }
         if (partitions == layout.partitions() && voters.equals(layout.voters())) {
             return Optional.empty();

@@ -15,12 +15,13 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.replica.Event;
-import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /**
  * A stopped replica, opened by an operator. It is read from its journal in an actor system without
@@ -34,12 +35,16 @@ public final class StoppedReplica implements AutoCloseable {
     private static final String SYSTEM = "ringfence-stopped";
 
     private final ActorSystem<Tell> system;
+    private final ReplicaRules rules;
     private final CompletableFuture<ReplicaState> recovered;
 
-    private record Tell(Local message, CompletableFuture<ReplicaState> written) {}
+    private record Tell(
+            Function<ReplicaState, List<Event>> rule, CompletableFuture<ReplicaState> written) {}
 
-    private StoppedReplica(ActorSystem<Tell> system, CompletableFuture<ReplicaState> recovered) {
+    private StoppedReplica(
+            ActorSystem<Tell> system, Roster alone, CompletableFuture<ReplicaState> recovered) {
         this.system = system;
+        this.rules = ReplicaRules.of(alone, 1);
         this.recovered = recovered;
     }
 
@@ -54,7 +59,8 @@ public final class StoppedReplica implements AutoCloseable {
         String journal = Journal.pluginIn(config, group, replica).orElseThrow();
         ActorSystem<Tell> system =
                 ActorSystem.create(new Shell(group, replica, journal, recovered), SYSTEM, config);
-        StoppedReplica opened = new StoppedReplica(system, recovered);
+        StoppedReplica opened =
+                new StoppedReplica(system, Roster.of(group, replica.name()), recovered);
         opened.failOnTermination(recovered);
         return opened;
     }
@@ -83,9 +89,14 @@ public final class StoppedReplica implements AutoCloseable {
      * @throws CompletionException if it is unknown whether the events were written
      */
     public ReplicaState tell(Local message) {
+        return write(state -> rules.on(state, VolatileState.NONE, message).events());
+    }
+
+    /** Like {@link #tell}, for a rule that no message reaches. */
+    public ReplicaState write(Function<ReplicaState, List<Event>> rule) {
         CompletableFuture<ReplicaState> written = new CompletableFuture<>();
         failOnTermination(written);
-        system.tell(new Tell(message, written));
+        system.tell(new Tell(rule, written));
         return written.join();
     }
 
@@ -99,7 +110,6 @@ public final class StoppedReplica implements AutoCloseable {
     private static final class Shell extends EventSourcedBehavior<Tell, Event, ReplicaState> {
         private final ReplicaId replica;
         private final String journal;
-        private final ReplicaRules rules;
         private final CompletableFuture<ReplicaState> recovered;
 
         Shell(
@@ -110,7 +120,6 @@ public final class StoppedReplica implements AutoCloseable {
             super(PersistenceId.ofUniqueId(Journal.persistenceId(group, replica)));
             this.replica = replica;
             this.journal = journal;
-            this.rules = ReplicaRules.of(Roster.of(group, replica.name()), 1);
             this.recovered = recovered;
         }
 
@@ -143,9 +152,8 @@ public final class StoppedReplica implements AutoCloseable {
         }
 
         private Effect<Event, ReplicaState> onTell(ReplicaState state, Tell m) {
-            ReplicaDecision decision = rules.on(state, VolatileState.NONE, m.message());
             return Effect()
-                    .persist(decision.events())
+                    .persist(m.rule().apply(state))
                     .thenRun(after -> m.written().complete(after));
         }
 

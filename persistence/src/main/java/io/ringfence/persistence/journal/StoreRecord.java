@@ -149,8 +149,8 @@ public final class StoreRecord {
 
     private StartupException rejection(String finding, String advice) {
         return new StartupException(
-                ("data directory %s %s. %s. To start this replica without its data, move the"
-                                + " directory away")
+                ("data directory %s %s. %s. To start this node without any of its replicas, move"
+                     + " the directory away, and keep it")
                         .formatted(directory, finding, advice));
     }
 

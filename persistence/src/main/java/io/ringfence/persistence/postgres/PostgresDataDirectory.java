@@ -161,9 +161,10 @@ public final class PostgresDataDirectory {
                             + version
                             + ", and this Ringfence carries "
                             + binaries.major()
-                            + ": while a majority of the others runs, empty the data directory of"
-                            + " this node, and they rebuild it, one node after the other; else"
-                            + " start the Ringfence that wrote it");
+                            + ": start the Ringfence that wrote it. Or, while all groups and"
+                            + " partitions serve without this node, keep this directory and start"
+                            + " the node with a new one: they rebuild it, one node after the"
+                            + " other");
         }
     }
 

@@ -12,6 +12,7 @@ import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.replica.GroupRecovery;
 import io.ringfence.protocol.replica.SafetyRules;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,7 +52,11 @@ final class NotServingReasons {
                                 .orElse("")
                         + refused;
             }
-            return why(s, quorum) + ": " + standings(s) + remedy(e) + refused;
+            return why(s, quorum)
+                    + ": "
+                    + standings(s)
+                    + remedy(e, s.seat().roster().group())
+                    + refused;
         }
         if (s.phase() == LeaderPhase.FOUNDING) {
             return "bootstrapping needs all "
@@ -119,24 +124,27 @@ final class NotServingReasons {
     }
 
     /** Tells the operator which replicas to wipe, and how, to unblock a disaster recovery. */
-    private static String remedy(Election e) {
+    private static String remedy(Election e, String group) {
         List<LogSummary> all = LogSummary.ofAll(e.probed());
         List<LogSummary> sources = all.stream().filter(LogSummary::isRecoverySource).toList();
         if (sources.isEmpty()) return "";
         LogSummary kept = Collections.max(sources, Comparator.comparing(LogSummary::last));
-        List<String> others = new ArrayList<>();
+        List<ReplicaId> others = new ArrayList<>();
         for (LogSummary each : all) {
             boolean blank = each.last().equals(EntryId.ZERO) && !each.from().isRecovering();
-            if (!blank && !each.equals(kept)) others.add(each.from().replica().name());
+            if (!blank && !each.equals(kept)) others.add(each.from().replica());
         }
         if (others.isEmpty()) return "";
         return ". Keep "
                 + kept.from().replica()
                 + (sources.size() > 1 ? ", chosen last" : "")
-                + ", and empty "
-                + String.join(" and ", others)
-                + ": stop the node, run rm -r DIR with its data directory, empty its database if"
-                + " that is elsewhere, and start it";
+                + ", and empty the replica of "
+                + String.join(" and ", others.stream().map(ReplicaId::name).toList())
+                + ": stop the node, run "
+                + GroupRecovery.emptyCommand(group, others.get(0))
+                + (others.size() > 1
+                        ? ", start it, and do the same for the next"
+                        : ", and start it");
     }
 
     /** The entry that the newest group was recovered from, while no replica has a later one. */

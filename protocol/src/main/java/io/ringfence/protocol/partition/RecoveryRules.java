@@ -6,6 +6,7 @@ import io.ringfence.protocol.GroupId;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -34,6 +35,15 @@ public final class RecoveryRules {
         return end < 0 ? table.groupNonce() : table.groupNonce().substring(0, end);
     }
 
+    /** A recovery source has left its group, so it may take another replica to tell. */
+    private static String cluster(RecoveryChoice table) {
+        return table.found().stream()
+                .filter(each -> each.hasEntries() && !each.groupNonce().isEmpty())
+                .map(RecoveryRules::cluster)
+                .findFirst()
+                .orElse("");
+    }
+
     /**
      * The events that make the chosen replica the only voter of a new table, and the other nodes
      * its learners. An ordinary bootstrap would need the initial nodes, which may all be gone.
@@ -43,7 +53,7 @@ public final class RecoveryRules {
         EntryId origin = s.log().lastId();
         Term term = GroupRecovery.firstEntryId(s.term(), origin, wallMillis).epoch();
         Incarnation fresh = Incarnation.first(nonce);
-        GroupId id = new GroupId(group, cluster(choice.best().orElseThrow()) + RECOVERED + nonce);
+        GroupId id = new GroupId(group, cluster(choice) + RECOVERED + nonce);
         Founding founding = new Founding(id, term, only(s.replica(), fresh), origin);
         SortedMap<ReplicaId, Members.Aim> learners = new TreeMap<>();
         nodes(choice).forEach(node -> learners.put(ReplicaId.of(node), Members.Aim.NONE));
@@ -79,7 +89,7 @@ public final class RecoveryRules {
         Incarnation fresh = Incarnation.first(nonce);
         Founding provisional =
                 new Founding(
-                        new GroupId(group, cluster(chosen) + RECOVERED),
+                        new GroupId(group, cluster(choice) + RECOVERED),
                         Term.of(1),
                         only(ReplicaId.of(chosen.node()), fresh));
         return List.of(new Event.Started(fresh), new Event.RebuildStarted(provisional));
@@ -109,6 +119,14 @@ public final class RecoveryRules {
         return row.bootstrapped()
                 ? Optional.of(new PlacementChange.Recover(partition))
                 : Optional.empty();
+    }
+
+    /**
+     * Whether a founder has to start again, because its partition now bootstraps on other nodes.
+     */
+    public static boolean isOutdated(Roster founders, Row row) {
+        return !row.bootstrapped()
+                && !row.hasVoters(founders.voters().stream().map(ReplicaId::name).toList());
     }
 
     private static void fill(

@@ -45,7 +45,7 @@ public record ReplicaFinding(
         MEMBER,
         /** It has its own log, which an operator may accept. */
         QUARANTINED,
-        /** It is uninitialized, is being rebuilt, or cannot be read. */
+        /** It is uninitialized, is being rebuilt, or has no intact snapshot. */
         UNUSABLE
     }
 
@@ -66,22 +66,6 @@ public record ReplicaFinding(
                 texts(members.map(Members::voters).orElseGet(TreeMap::new)),
                 texts(members.map(Members::before).orElseGet(TreeMap::new)),
                 members.stream().flatMap(m -> m.all().stream()).map(ReplicaId::name).toList());
-    }
-
-    /** For a replica whose journal cannot be read. */
-    public static ReplicaFinding unreadable(String node, String why) {
-        return new ReplicaFinding(
-                node,
-                Kind.UNUSABLE,
-                why,
-                "",
-                "",
-                0,
-                0,
-                0,
-                new TreeMap<>(),
-                new TreeMap<>(),
-                List.of());
     }
 
     private static Kind kindOf(ReplicaState s) {

@@ -5,6 +5,7 @@ import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.GroupId;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
@@ -59,6 +60,15 @@ public final class GroupRecovery {
     /** Whether the term follows a recovery or a restore. No group has that many elections. */
     public static boolean follows(Term term) {
         return term.value() >= SKIPPED;
+    }
+
+    /** The command that deletes one replica's data, and no other replica on its node. */
+    public static String emptyCommand(String group, ReplicaId replica) {
+        return "ringfence empty-replica --group "
+                + group
+                + " --replica "
+                + replica
+                + " --data-dir DIR";
     }
 
     /** The term that the new group continues from. */

@@ -106,9 +106,8 @@ final class ReplicaHandshake {
                 + s.founding().orElseThrow().group()
                 + ", the leader of "
                 + theirs.group()
-                + "; if nothing on the disk of "
-                + s.replica()
-                + " is wanted, empty it";
+                + "; if nothing in that replica is wanted, stop its node, and run "
+                + GroupRecovery.emptyCommand(theirs.group().name(), s.replica());
     }
 
     /**

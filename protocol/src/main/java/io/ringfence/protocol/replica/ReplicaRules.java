@@ -480,7 +480,9 @@ public final class ReplicaRules {
                         + ", and "
                         + s.replica()
                         + " still has them. It keeps them until you recover the group from it, or"
-                        + " empty its disk";
+                        + " run "
+                        + GroupRecovery.emptyCommand(
+                                s.founding().orElseThrow().group().name(), s.replica());
         return quarantine(volatileState, new Event.Quarantined(contradiction + lost, true));
     }
 

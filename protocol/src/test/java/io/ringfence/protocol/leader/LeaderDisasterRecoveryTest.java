@@ -163,8 +163,9 @@ class LeaderDisasterRecoveryTest {
         assertThat(leader.reason())
                 .endsWith(
                         "r3 is the recovery source, up to 8000/8000. Keep r2, chosen last, and"
-                            + " empty r1 and r3: stop the node, run rm -r DIR with its data"
-                            + " directory, empty its database if that is elsewhere, and start it");
+                            + " empty the replica of r1 and r3: stop the node, run ringfence"
+                            + " empty-replica --group g --replica r1 --data-dir DIR, start it, and"
+                            + " do the same for the next");
     }
 
     @Test

@@ -31,7 +31,7 @@ record PartitionsRestore(Console console, BackupSet set, GroupReplica table, Lis
         Console.Progress progress = console.progress("partitions restored", own.size());
         for (int i = 0; i < own.size(); i++) {
             try (DataInputStream in = set.open(own.get(i))) {
-                node.restorePartition(BackupHeader.read(in), in);
+                node.restore(BackupHeader.read(in), in, bytes -> {});
             }
             progress.at(i + 1L);
         }

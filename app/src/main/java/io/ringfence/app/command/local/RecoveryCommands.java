@@ -14,6 +14,7 @@ import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.LoadedSettings;
 import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.inspection.InspectionFailure;
@@ -39,6 +40,12 @@ import picocli.CommandLine.Parameters;
 /** Commands that recover a group from a stopped replica, or restore it from a backup. */
 public final class RecoveryCommands {
     private RecoveryCommands() {}
+
+    static CommandFailure unknownOutcome(Throwable cause) {
+        return new CommandFailure(
+                Exit.UNKNOWN,
+                "it may have been done; run the command again to see: " + cause.getMessage());
+    }
 
     /** The options that name the replica of a data directory. */
     static final class ReplicaOptions {
@@ -71,7 +78,10 @@ public final class RecoveryCommands {
                         + "this stopped replica. The group gets a new id.",
                 "Whatever other replicas committed beyond that log is lost permanently, though"
                     + " clients were told that it was done. Without --yes, the command changes"
-                    + " nothing, prints what would be lost and how to continue, and ends with 1."
+                    + " nothing, prints what would be lost and how to continue, and ends with 1.",
+                "For a group with partitions, run it on every node that has its disk. The dry runs"
+                    + " write their findings to files, from which all nodes choose the same"
+                    + " survivors."
             })
     public static final class RecoverGroup extends LocalCommand {
         private final Console console;
@@ -95,6 +105,22 @@ public final class RecoveryCommands {
                                 + "left.")
         private boolean quarantined;
 
+        @Option(
+                names = "--findings",
+                paramLabel = "DIR",
+                description =
+                        "For a group with partitions: where the dry run writes this node's"
+                            + " findings, and where you copy those of the others (default:"
+                            + " GROUP-findings).")
+        private Path findings;
+
+        @Option(
+                names = "--lost",
+                paramLabel = "ID",
+                split = ",",
+                description = "For a group with partitions: the nodes whose disks are lost.")
+        private List<String> lost = new ArrayList<>();
+
         @Option(names = "--yes", description = "Do it.")
         private boolean yes;
 
@@ -113,18 +139,54 @@ public final class RecoveryCommands {
             Optional<Database> external = validated(database::database);
             try (StoppedNode node =
                     StoppedNode.open(chosen, dataDirectory, external, settings.file())) {
-                ReplicaState state = node.state();
-                rejectIfPresent(chosen, GroupRecovery.refusal(state, quarantined));
-                rejectIfPresent(chosen, node.flaw());
-                Consequences text = new Consequences(state);
-                if (!json) text.cost().forEach(console.out()::println);
-                if (yes) makeRecoverySource(node);
-                if (json) console.out().println(Json.text(text.json(yes)));
-                else text.next(yes).forEach(console.out()::println);
-                return yes ? Exit.OK : Exit.REJECTED;
+                return hasPartitions(node, chosen)
+                        ? recoverAll(node, chosen)
+                        : recover(node, chosen);
             } catch (InspectionFailure | StartupException e) {
                 throw new CommandFailure(Exit.REJECTED, e.getMessage());
+            } catch (CompletionException e) {
+                throw unknownOutcome(e.getCause());
+            } catch (ChunkFailure.Unavailable e) {
+                throw unknownOutcome(e);
             }
+        }
+
+        /** A node that has started on an empty disk cannot tell, so its operator has to. */
+        private boolean hasPartitions(StoppedNode node, GroupReplica chosen) {
+            if (node.partitions() > 0) return true;
+            boolean said = findings != null || !lost.isEmpty();
+            boolean others = !node.groups().equals(List.of(chosen.group()));
+            return node.state(chosen.group()).log().isEmpty() ? said || others : said && others;
+        }
+
+        private int recoverAll(StoppedNode node, GroupReplica table) {
+            Path directory = findings == null ? Path.of(table.group() + "-findings") : findings;
+            NodeFindings own = NodeFindings.of(node, table, console);
+            if (!yes) {
+                console.err().println("The findings of this node are in " + own.writeTo(directory));
+            }
+            List<String> gone = lost.stream().map(String::strip).toList();
+            RecoveryPlan plan =
+                    RecoveryPlan.of(own, NodeFindings.readAll(directory), gone, quarantined);
+            RecoveryReport report = new RecoveryReport(plan);
+            if (!json) report.lines().forEach(console.out()::println);
+            if (yes) plan.carryOut(node, console);
+            if (json) console.out().println(Json.text(report.json(yes)));
+            else report.next(yes).forEach(console.out()::println);
+            return yes ? Exit.OK : Exit.REJECTED;
+        }
+
+        private int recover(StoppedNode node, GroupReplica chosen) {
+            node.requireData();
+            ReplicaState state = node.state(chosen.group());
+            rejectIfPresent(chosen, GroupRecovery.refusal(state, quarantined));
+            rejectIfPresent(chosen, node.flaw(chosen.group()));
+            Consequences text = new Consequences(state);
+            if (!json) text.cost().forEach(console.out()::println);
+            if (yes) node.foundAnew(chosen.group(), quarantined);
+            if (json) console.out().println(Json.text(text.json(yes)));
+            else text.next(yes).forEach(console.out()::println);
+            return yes ? Exit.OK : Exit.REJECTED;
         }
 
         private void rejectIfPresent(GroupReplica chosen, Optional<String> reason) {
@@ -132,17 +194,6 @@ public final class RecoveryCommands {
             throw new CommandFailure(
                     Exit.REJECTED,
                     "replica " + chosen.replica() + " cannot be chosen: " + reason.get());
-        }
-
-        private void makeRecoverySource(StoppedNode node) {
-            try {
-                node.foundAnew(quarantined);
-            } catch (CompletionException e) {
-                throw new CommandFailure(
-                        Exit.UNKNOWN,
-                        "it may have been done; run the command again to see: "
-                                + e.getCause().getMessage());
-            }
         }
     }
 
@@ -177,7 +228,7 @@ public final class RecoveryCommands {
             lines.add("  Clients were told that it was done.");
             lines.add(kept(last.index()));
             lines.add("- The group gets a new id, and rejects replicas with data of the old one:");
-            lines.add("  all other replicas must start with empty disks.");
+            lines.add("  all its other replicas must be empty.");
             lines.add(
                     "- Terms, epochs and fencing tokens continue above %s."
                             .formatted(GroupRecovery.term(state)));
@@ -230,29 +281,35 @@ public final class RecoveryCommands {
                             + " journal",
                     "   inspect' says last=EPOCH/INDEX. Choose one only.",
                     "3. Repeat this command with --yes.",
-                    "4. Empty the data directories of all others, and their databases if these are",
-                    "   elsewhere.",
+                    "4. On each other node that has its disk, run 'ringfence empty-replica --group "
+                            + group()
+                            + "'.",
                     "5. Start all nodes. The group begins once all of its voters are there.");
         }
 
         private List<String> done() {
             return List.of(
                     "",
-                    ("Replica %s is now the recovery source. Start all nodes, the others with empty"
-                                    + " disks: the")
+                    "Replica %s is now the recovery source. On each other node that has its disk, run"
                             .formatted(state.replica()),
+                    "'ringfence empty-replica --group %s'. Then start all nodes: the"
+                            .formatted(group()),
                     "group begins again once all of its voters are there.");
+        }
+
+        private String group() {
+            return state.founding().orElseThrow().group().name();
         }
     }
 
     @Command(
             name = "restore",
             description = {
-                "Bootstraps a new group from a backup, in the empty data directory of one of its"
-                        + " replicas.",
-                "Then start all nodes, the others with empty data directories. Epochs, timestamps"
-                    + " and fencing tokens continue above those of the old group, which must not"
-                    + " run any more."
+                "Bootstraps a new group from a backup, on a stopped node that has no data of that"
+                    + " group.",
+                "Then start all nodes, the others without data of the group (see empty-replica)."
+                    + " Epochs, timestamps and fencing tokens continue above those of the old"
+                    + " group, which must not run any more."
             })
     public static final class Restore extends LocalCommand {
         private static final int MEGABYTE = 1_000_000;
@@ -282,7 +339,8 @@ public final class RecoveryCommands {
                 names = "--data-dir",
                 paramLabel = "DIR",
                 required = true,
-                description = "Its data directory, which is empty or not there yet.")
+                description =
+                        "Its data directory, which need not exist, and may hold other groups.")
         private Path dataDirectory;
 
         @Mixin private NodeCommand.DatabaseOptions database;
@@ -310,7 +368,8 @@ public final class RecoveryCommands {
                 console.out()
                         .printf(
                                 "%s has the state of the group %s at entry %s.%nStart all nodes"
-                                        + " now, the others with empty data directories.%n",
+                                    + " now. The others must have no data of that group: see"
+                                    + " 'ringfence empty-replica'.%n",
                                 chosen.replica(), header.group(), header.snapshot().at());
                 return Exit.OK;
             } catch (IOException | StartupException e) {
@@ -358,8 +417,8 @@ public final class RecoveryCommands {
         private static CommandFailure unknown(CompletionException failure) {
             return new CommandFailure(
                     Exit.UNKNOWN,
-                    "it may be restored or not: empty the data directory, and run the command"
-                            + " again: "
+                    "it may be restored or not: run the command again, with a new data directory or"
+                        + " after 'ringfence empty-replica': "
                             + failure.getCause().getMessage());
         }
 
@@ -372,7 +431,7 @@ public final class RecoveryCommands {
             long total = header.chunks().bytes() / MEGABYTE;
             Console.Progress progress = console.progress("MB restored", total);
             try (StoppedNode node =
-                    StoppedNode.create(chosen, dataDirectory, external, settings.file())) {
+                    StoppedNode.extend(chosen, dataDirectory, external, settings.file())) {
                 node.restore(
                         header,
                         in,
