@@ -4,105 +4,231 @@ import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.GroupHandle;
 import io.ringfence.Ledger;
 import io.ringfence.LedgerHosts;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.partition.PartitionsView;
+import io.ringfence.protocol.Members;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.partition.Row;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of five nodes lose their disks, and with them the majority of one of two partitions. */
-@Tag("release")
+/** Two of four nodes lose their disks, and with them the table and two of four partitions. */
+@Tag("ci")
 class PartitionRecoveryTest {
-    private static final List<String> NODES = List.of("r1", "r2", "r3", "r4", "r5");
+    private static final List<String> NODES = List.of("r1", "r2", "r3", "r4");
 
     @TempDir Path root;
+
     private final Terminal terminal = new Terminal();
+    private final Map<String, OperatorHttp> servers = new TreeMap<>();
     private LedgerHosts hosts;
+    private List<String> lost;
+
+    /** The survivor that ran to the end. */
+    private String current;
+
+    /** The survivor that was down during the last transfer. */
+    private String behind;
+
+    /** It keeps its majority. */
+    private int sender;
+
+    /** Its last replica is on {@link #behind}. */
+    private int receiver;
+
+    /** Its last replica is on {@link #current}. */
+    private int bystander;
 
     @AfterEach
-    void stop() {
+    void stopAll() {
+        servers.values().forEach(OperatorHttp::close);
         hosts.close();
     }
 
     @Test
-    void messagesStopAtAGapUntilAnOperatorAcceptsIt() throws IOException, InterruptedException {
-        hosts = new LedgerHosts(root, 2, NODES.toArray(String[]::new));
-        for (String node : NODES) hosts.start(node, "");
-        transfer("r1");
-        hosts.awaitArrived("r1", 1);
-        List<Row> rows = view("r1").table().rows();
-        List<String> lost =
-                rows.get(1).nodes().stream()
-                        .filter(node -> !rows.get(0).nodes().contains(node))
-                        .limit(2)
-                        .toList();
-        String last =
-                rows.get(1).nodes().stream()
-                        .filter(node -> !lost.contains(node))
-                        .findFirst()
-                        .orElseThrow();
-        String other =
-                rows.get(0).nodes().stream()
-                        .filter(node -> !node.equals(last))
-                        .findFirst()
-                        .orElseThrow();
+    void theGroupIsRecoveredAndBackedUpOnceItsGapIsAccepted() throws Exception {
+        hosts = new LedgerHosts(root, 4, NODES.toArray(String[]::new));
+        for (String node : NODES) start(node);
+        assignRoles();
+        transfer();
+        hosts.awaitArrived(current, 1);
+        awaitHealthy();
+        assertOnline(Exit.OK, "backup", root.resolve("before").toString());
+        loseOneMessageAndTwoDisks();
 
-        hosts.stop(last);
-        transfer(other);
-        hosts.awaitArrived(other, 2);
-        hosts.await(() -> assertThat(view(other).backlog(0).messages()).isZero());
-        for (String node : lost) {
-            hosts.stop(node);
-            Files.move(root.resolve(node), root.resolve(node + "-lost"));
-        }
-        int exit =
-                terminal.run(
-                        Map.of(),
+        dryRun();
+        restoreAPartitionWithoutSurvivor();
+        for (String node : List.of(behind, current, current)) recover(Exit.OK, node, "--yes");
+
+        for (String node : List.of(current, behind, lost.get(0))) start(node);
+        assertOnline(Exit.OK, "drain", lost.get(1));
+        hosts.await(() -> assertThat(totals()).isEqualTo(new Ledger.Totals(-1, 2, 1, 0)));
+        acceptTheGap();
+
+        assertOnline(Exit.OK, "backup", root.resolve("after").toString());
+        transfer();
+        hosts.await(() -> assertThat(totals().received()).isEqualTo(2));
+        assertOnline(Exit.OK, "member", "remove", lost.get(1));
+        awaitHealthy();
+    }
+
+    private void assignRoles() {
+        hosts.await(() -> assertThat(tableMembers().voters()).hasSize(3));
+        hosts.await(() -> assertThat(view("r1").table().rows()).isNotEmpty());
+        lost = tableMembers().voters().keySet().stream().skip(1).map(ReplicaId::name).toList();
+        List<String> survivors = NODES.stream().filter(node -> !lost.contains(node)).toList();
+        current = survivors.get(0);
+        behind = survivors.get(1);
+        sender = without(lost.get(0));
+        receiver = without(current);
+        bystander = without(behind);
+    }
+
+    private Members tableMembers() {
+        return done(
+                hosts.host("r1")
+                        .groups()
+                        .get(0)
+                        .handle()
+                        .thenCompose(table -> table.members(TIMEOUT)));
+    }
+
+    private int without(String node) {
+        List<Row> rows = view("r1").table().rows();
+        return IntStream.range(0, rows.size())
+                .filter(p -> !rows.get(p).involves(node))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void loseOneMessageAndTwoDisks() throws IOException {
+        stop(behind);
+        transfer();
+        hosts.awaitArrived(current, 2);
+        hosts.await(() -> assertThat(view(current).backlog(sender).messages()).isZero());
+        List.copyOf(servers.keySet()).forEach(this::stop);
+        for (String node : lost) Files.move(root.resolve(node), root.resolve(node + "-lost"));
+    }
+
+    private void dryRun() {
+        recover(Exit.REJECTED, behind);
+        assertThat(terminal.err()).contains("there are no findings of " + current);
+        recover(Exit.REJECTED, current);
+        assertThat(terminal.out())
+                .contains(
+                        name(sender) + " keeps its majority",
+                        name(receiver) + " is recovered from " + behind + ", whose last entry is",
+                        name(bystander) + " is recovered from " + current,
+                        "The placement of the partitions is recovered from");
+    }
+
+    private void restoreAPartitionWithoutSurvivor() {
+        assertOffline(Exit.OK, current, "empty-replica", "--group", name(bystander), "--yes");
+        recover(Exit.REJECTED, current, "--yes");
+        assertThat(terminal.err()).contains("are stale");
+        recover(Exit.REJECTED, current);
+        assertThat(terminal.out()).contains(name(bystander) + " has NO SURVIVOR");
+
+        Path file = root.resolve("before").resolve(name(bystander) + ".backup");
+        assertOffline(Exit.OK, behind, "restore", file.toString(), "--group", name(bystander));
+        recover(Exit.REJECTED, behind);
+        assertThat(terminal.out()).contains(name(bystander) + " is recovered from " + behind);
+    }
+
+    /** Nothing has been sent since the recovery. */
+    private void acceptTheGap() {
+        hosts.await(
+                () -> {
+                    online("partitions", "--json");
+                    assertThat(terminal.out()).contains("\"state\":\"degraded\"", "outbox accept");
+                });
+        assertOnline(Exit.REJECTED, "backup", root.resolve("refused").toString());
+        assertThat(terminal.err()).contains("ringfence outbox accept --all");
+        assertOnline(Exit.OK, "outbox", "accept", "--all");
+    }
+
+    private void awaitHealthy() {
+        hosts.await(
+                () -> {
+                    online("partitions", "--json");
+                    assertThat(terminal.out()).contains("\"state\":\"healthy\"");
+                    for (int p = 0; p < 4; p++) assertThat(view(current).urls(p)).hasSize(3);
+                });
+    }
+
+    private void start(String node) throws IOException, InterruptedException {
+        servers.put(node, OperatorHttp.start(hosts.start(node, ""), "127.0.0.1", 0));
+    }
+
+    private void stop(String node) {
+        servers.remove(node).close();
+        hosts.stop(node);
+    }
+
+    private void recover(int exit, String node, String... more) {
+        Stream<String> line =
+                Stream.of(
                         "recover-group",
                         "--group",
-                        "ledger-1",
-                        "--replica",
-                        last,
-                        "--data-dir",
-                        root.resolve(last).toString(),
-                        "--yes");
-        assertThat(exit).as(terminal.err()).isZero();
-        hosts.start(last, "");
-        for (String node : lost) hosts.start(node, "");
+                        "ledger",
+                        "--findings",
+                        root.resolve("findings").toString(),
+                        "--lost",
+                        String.join(",", lost));
+        assertOffline(exit, node, Stream.concat(line, Stream.of(more)).toArray(String[]::new));
+    }
 
-        hosts.await(() -> assertThat(LedgerHosts.totals(hosts.client(other)).received()).isOne());
-        transfer(other);
-        GroupHandle<?, ?> sender =
-                hosts.client(other).current().orElseThrow().replica(0).orElseThrow();
-        hosts.await(
-                () ->
-                        assertThat(done(sender.outboxes(TIMEOUT)))
-                                .anyMatch(outbox -> outbox.stopped().equals(Optional.of("lost"))));
-        done(sender.acceptPosition("to.1", TIMEOUT));
-        hosts.await(
-                () -> assertThat(LedgerHosts.totals(hosts.client(other)).received()).isEqualTo(2));
+    private void assertOffline(int exit, String node, String... line) {
+        Map<String, String> place =
+                Map.of(
+                        "RINGFENCE_REPLICA",
+                        node,
+                        "RINGFENCE_DATA_DIR",
+                        root.resolve(node).toString());
+        assertThat(terminal.run(place, line)).as(this::output).isEqualTo(exit);
+    }
+
+    private void assertOnline(int exit, String... line) {
+        assertThat(online(line)).as(this::output).isEqualTo(exit);
+    }
+
+    private int online(String... line) {
+        String url = servers.get(current).urlAt("127.0.0.1");
+        return terminal.run(Map.of("RINGFENCE_URL", url, "RINGFENCE_TIMEOUT", "30s"), line);
+    }
+
+    private String output() {
+        return terminal.out() + terminal.err();
+    }
+
+    private static String name(int partition) {
+        return "ledger-" + partition;
     }
 
     private PartitionsView view(String node) {
         return hosts.client(node).current().orElseThrow().view();
     }
 
-    private void transfer(String node) {
-        done(
-                hosts.client(node)
-                        .submit(
-                                new Ledger.Transfer(
-                                        hosts.account("a", 0), hosts.account("a", 1), 1),
-                                TIMEOUT));
+    private Ledger.Totals totals() {
+        return LedgerHosts.totals(hosts.client(current));
+    }
+
+    private void transfer() {
+        Ledger.Transfer transfer =
+                new Ledger.Transfer(hosts.account("a", sender), hosts.account("a", receiver), 1);
+        done(hosts.client(current).submit(transfer, TIMEOUT));
     }
 }

@@ -150,7 +150,7 @@ public final class StoreRecord {
     private StartupException rejection(String finding, String advice) {
         return new StartupException(
                 ("data directory %s %s. %s. To start this node without any of its replicas, move"
-                     + " the directory away, and keep it")
+                                + " the directory away, and keep it")
                         .formatted(directory, finding, advice));
     }
 

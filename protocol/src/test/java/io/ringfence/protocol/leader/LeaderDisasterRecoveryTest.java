@@ -174,7 +174,7 @@ class LeaderDisasterRecoveryTest {
         probed(R2, FOUNDING, "3/2");
         probed(R3, "0/0");
         leader.after(1_000);
-        assertThat(leader.reason()).contains("Keep r1, and empty r2: stop the node");
+        assertThat(leader.reason()).contains("Keep r1, and empty the replica of r2: stop the node");
     }
 
     @Test

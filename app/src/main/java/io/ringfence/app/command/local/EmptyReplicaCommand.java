@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         name = "empty-replica",
         description = {
             "Deletes the log and the snapshots of one replica on a stopped node. The node's other"
-                + " replicas stay.",
+                    + " replicas stay.",
             "A group that still has a majority rebuilds the replica when the node starts. Without"
                 + " --yes, the command changes nothing, prints what it would delete, and ends with"
                 + " 1."
@@ -79,11 +79,11 @@ public final class EmptyReplicaCommand extends LocalCommand {
         console.out()
                 .println(
                         "Entries that no other replica has would be lost permanently. Empty it only"
-                            + " while the");
+                                + " while the");
         console.out()
                 .println(
                         "group serves without it, or after you have recovered the group from"
-                            + " another replica.");
+                                + " another replica.");
         console.out()
                 .println("Nothing is changed yet. To continue, repeat this command with --yes.");
         return Exit.REJECTED;

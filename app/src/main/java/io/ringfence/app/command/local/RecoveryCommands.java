@@ -80,8 +80,8 @@ public final class RecoveryCommands {
                     + " clients were told that it was done. Without --yes, the command changes"
                     + " nothing, prints what would be lost and how to continue, and ends with 1.",
                 "For a group with partitions, run it on every node that has its disk. The dry runs"
-                    + " write their findings to files, from which all nodes choose the same"
-                    + " survivors."
+                        + " write their findings to files, from which all nodes choose the same"
+                        + " survivors."
             })
     public static final class RecoverGroup extends LocalCommand {
         private final Console console;
@@ -110,8 +110,8 @@ public final class RecoveryCommands {
                 paramLabel = "DIR",
                 description =
                         "For a group with partitions: where the dry run writes this node's"
-                            + " findings, and where you copy those of the others (default:"
-                            + " GROUP-findings).")
+                                + " findings, and where you copy those of the others (default:"
+                                + " GROUP-findings).")
         private Path findings;
 
         @Option(
@@ -306,10 +306,10 @@ public final class RecoveryCommands {
             name = "restore",
             description = {
                 "Bootstraps a new group from a backup, on a stopped node that has no data of that"
-                    + " group.",
+                        + " group.",
                 "Then start all nodes, the others without data of the group (see empty-replica)."
-                    + " Epochs, timestamps and fencing tokens continue above those of the old"
-                    + " group, which must not run any more."
+                        + " Epochs, timestamps and fencing tokens continue above those of the old"
+                        + " group, which must not run any more."
             })
     public static final class Restore extends LocalCommand {
         private static final int MEGABYTE = 1_000_000;
@@ -368,8 +368,8 @@ public final class RecoveryCommands {
                 console.out()
                         .printf(
                                 "%s has the state of the group %s at entry %s.%nStart all nodes"
-                                    + " now. The others must have no data of that group: see"
-                                    + " 'ringfence empty-replica'.%n",
+                                        + " now. The others must have no data of that group: see"
+                                        + " 'ringfence empty-replica'.%n",
                                 chosen.replica(), header.group(), header.snapshot().at());
                 return Exit.OK;
             } catch (IOException | StartupException e) {
@@ -418,7 +418,7 @@ public final class RecoveryCommands {
             return new CommandFailure(
                     Exit.UNKNOWN,
                     "it may be restored or not: run the command again, with a new data directory or"
-                        + " after 'ringfence empty-replica': "
+                            + " after 'ringfence empty-replica': "
                             + failure.getCause().getMessage());
         }
 

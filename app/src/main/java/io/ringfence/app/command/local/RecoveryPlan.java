@@ -37,7 +37,7 @@ record RecoveryPlan(NodeFindings own, Map<String, RecoveryChoice> choices) {
                                 () ->
                                         refusal(
                                                 "there are no findings of %s: run this command"
-                                                    + " without --yes first",
+                                                        + " without --yes first",
                                                 own.node()));
         requireOneCluster(own.group(), all);
         requireOneMoment(all);
@@ -74,7 +74,7 @@ record RecoveryPlan(NodeFindings own, Map<String, RecoveryChoice> choices) {
                             .equals(first.map(RecoveryRules::cluster))) {
                 throw refusal(
                         "the findings of %s and %s are of different clusters: check their"
-                            + " --data-dir, and repeat the dry runs",
+                                + " --data-dir, and repeat the dry runs",
                         first.orElseThrow().node(), each.node());
             }
         }
@@ -87,8 +87,8 @@ record RecoveryPlan(NodeFindings own, Map<String, RecoveryChoice> choices) {
                 if (each.writtenMillis() >= other.activeMillis()) continue;
                 throw refusal(
                         "the findings of %1$s are stale, because %2$s ran after they were written:"
-                            + " stop all nodes, repeat the dry run on %1$s, and copy its file"
-                            + " again. If its disk is lost, remove that file",
+                                + " stop all nodes, repeat the dry run on %1$s, and copy its file"
+                                + " again. If its disk is lost, remove that file",
                         each.node(), other.node());
             }
         }
@@ -104,21 +104,21 @@ record RecoveryPlan(NodeFindings own, Map<String, RecoveryChoice> choices) {
             if (lost.contains(each.node())) {
                 throw refusal(
                         "%s has findings, so it has a disk: leave it out of --lost, or remove its"
-                            + " file",
+                                + " file",
                         each.node());
             }
         }
         if (!missing.isEmpty()) {
             throw refusal(
                     "there are no findings of %s yet. Run this command on each node that has its"
-                        + " disk, and copy all files to each of them. Name the other nodes with"
-                        + " --lost",
+                            + " disk, and copy all files to each of them. Name the other nodes with"
+                            + " --lost",
                     String.join(", ", missing));
         }
         if (choices.size() == 1 || choices.get(own.group()).best().isEmpty()) {
             throw refusal(
                     "no node in the findings knows where the partitions of %s are: add the findings"
-                        + " of the other nodes, try --quarantined, or restore a backup",
+                            + " of the other nodes, try --quarantined, or restore a backup",
                     own.group());
         }
     }
@@ -129,7 +129,7 @@ record RecoveryPlan(NodeFindings own, Map<String, RecoveryChoice> choices) {
             if (own.replica(name).equals(written.replica(name)) || isDone(name)) continue;
             throw refusal(
                     "the findings of %s are stale, because its replica of %s has changed since:"
-                        + " stop all nodes, repeat the dry runs, and copy their files again",
+                            + " stop all nodes, repeat the dry runs, and copy their files again",
                     own.node(), name);
         }
     }

@@ -89,12 +89,12 @@ record RecoveryReport(RecoveryPlan plan) {
                 done
                         ? "%s is prepared. To continue:".formatted(plan.own().node())
                         : "Nothing is changed yet. Make sure that no node runs, and that the lost"
-                              + " disks never return.",
+                                + " disks never return.",
                 "1. Run this command with --yes and the same findings on each of " + all + ".",
                 "2. Start those nodes, and then the lost ones with empty disks. Drain a node that"
-                    + " does not return.",
+                        + " does not return.",
                 "3. When all partitions serve, accept the lost messages: ringfence outbox accept"
-                    + " --all",
+                        + " --all",
                 "4. Take a backup.");
     }
 
