@@ -70,7 +70,7 @@ final class HeapMeasure {
     }
 
     private long suspectedBytes() {
-        return leftBytes + ACCEPTED_FACTOR * acceptedBytes;
+        return leftBytes + unmeasuredBytes();
     }
 
     /** The node has appended entries of that size, or has compacted its log if it is 0. */
@@ -139,9 +139,12 @@ final class HeapMeasure {
         watched = now;
     }
 
-    /** The live heap, with what the node has accepted or restored since the last collection. */
-    long expectedBytes() {
-        return liveBytes + ACCEPTED_FACTOR * acceptedBytes;
+    /**
+     * The heap that the node may need for what it has accepted or restored since the last
+     * collection.
+     */
+    long unmeasuredBytes() {
+        return ACCEPTED_FACTOR * acceptedBytes;
     }
 
     /** Makes a collection due at once if the node may be full without knowing it. */

@@ -101,9 +101,9 @@ public final class NodeHeap implements Extension {
         publish();
     }
 
-    /** See {@link HeapMeasure#expectedBytes}. */
-    public synchronized long expectedBytes() {
-        return measure.expectedBytes();
+    /** See {@link HeapMeasure#unmeasuredBytes}. */
+    public synchronized long unmeasuredBytes() {
+        return measure.unmeasuredBytes();
     }
 
     /** See {@link HeapMeasure#watch}. */

@@ -80,6 +80,10 @@ final class LeaderDuties {
     }
 
     private void forTable(PartitionsView view, RunningReplica.Led led) {
+        if (!table.isStored() && errands.isFree(table)) {
+            // Any entry would do, and this one also keeps the log short.
+            errands.run(table, table.replica().handle().snapshot(TableClient.TIMEOUT));
+        }
         Subject subject = new Subject(host.group());
         if (!errands.isFree(subject)) return;
         Optional<PlacementChange> forget = MoveRules.forgotten(view.table(), led.committed());
@@ -89,9 +93,6 @@ final class LeaderDuties {
             errands.run(subject, table.submit(forget.get(), TableClient.TIMEOUT));
         } else if (rule.apply(view.table(), led.latest()).isPresent()) {
             errands.run(subject, change(table.replica(), rule));
-        } else if (!table.isStored()) {
-            // Any entry would do, and this one also keeps the log short.
-            errands.run(subject, table.replica().handle().snapshot(TableClient.TIMEOUT));
         }
     }
 

@@ -166,16 +166,17 @@ public final class NodePartitions<C, R> {
         if (!urgent && !reportAt.isOver()) return;
         NodeHeap measured = NodeHeap.of(host.system());
         // Garbage that no collection has looked at would hold up a move for ever.
-        measured.watch(view().waitingForRoom() > 0);
+        measured.watch(view().waitsOnHeapOf(host.here()));
         HeapReading heap = measured.reading();
         long limit = heap.fullBytes() > 0 ? heap.fullBytes() : heap.maxBytes();
         reports.publish(
                 new NodeReport(
                         host.url().get(),
                         heap.liveBytes(),
-                        limit - measured.expectedBytes(),
+                        limit - heap.liveBytes(),
                         quietAt,
                         all,
+                        measured.unmeasuredBytes(),
                         true),
                 urgent);
         reported = roles;

@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param liveBytes of its heap
  * @param freeBytes that its heap takes before the node is full
  * @param quietAt the pause for which the node delivers no messages; 0 if it delivers
+ * @param unmeasuredBytes the most that its heap has taken since it was measured
  * @param grows false for an earlier release, whose leaders cannot add a replica to a partition
  */
 public record NodeReport(
@@ -32,6 +33,7 @@ public record NodeReport(
         long freeBytes,
         long quietAt,
         List<Replica> replicas,
+        long unmeasuredBytes,
         boolean grows) {
     /** The role of a replica that has stopped, and is about to be deleted. */
     public static final String DELETING = "deleting";
@@ -145,6 +147,6 @@ public record NodeReport(
     Room.Heap heap() {
         Map<Integer, Room.Replica> all = new TreeMap<>();
         replicas.forEach(r -> all.put(r.partition(), new Room.Replica(r.bytes(), r.votes())));
-        return new Room.Heap(liveBytes, freeBytes, all);
+        return new Room.Heap(liveBytes, freeBytes, unmeasuredBytes, all);
     }
 }

@@ -140,6 +140,23 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
         return (int) partitions().filter(p -> room.shortage(p).isPresent()).count();
     }
 
+    /**
+     * Whether a move waits for room on the node, or by the size that it has there as the leader.
+     */
+    boolean waitsOnHeapOf(String node) {
+        Room room = room();
+        return partitions()
+                .anyMatch(
+                        p ->
+                                room.shortage(p)
+                                        .filter(
+                                                s ->
+                                                        s.node().equals(node)
+                                                                || leader(p)
+                                                                        .equals(Optional.of(node)))
+                                        .isPresent());
+    }
+
     /** Whether the partition has to grow, but may have a leader that would move it instead. */
     public boolean waitsForUpgrade(int partition) {
         Row row = table.rows().get(partition);

@@ -124,8 +124,8 @@ final class PlannerActor {
                     c.move().to());
         } else if (change instanceof PlacementChange.Withdraw c) {
             LOG.warn(
-                    "the move of {} to {} is withdrawn, because that node is down or lacks room, or"
-                        + " its replica has failed",
+                    "the move of {} to {} is withdrawn, because that node is down or lacks room,"
+                            + " or its replica has failed",
                     Partition.name(group, c.partition()),
                     c.move().to());
         }

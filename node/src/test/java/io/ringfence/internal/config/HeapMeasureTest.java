@@ -57,6 +57,20 @@ class HeapMeasureTest {
     }
 
     @Test
+    void aNodeWithRoomMeasuresAgainOnlyWhileAMoveWaitsForItsFigure() {
+        live(30);
+        measure.accepted(4 * MB, now);
+        assertThat(measure.unmeasuredBytes()).isEqualTo(8 * MB);
+        now += 200_000;
+        assertThat(isDue()).isFalse();
+
+        measure.watch(true);
+        assertThat(isDue()).isTrue();
+        live(30);
+        assertThat(isDue()).isFalse();
+    }
+
+    @Test
     void theSettingMovesAllMarksAndKeepsThemWithinTheHeap() {
         assertThat(marks("35 %", 100).bytes(WARNING)).isEqualTo(25 * MB);
         assertThat(marks("35%", 100).bytes(CRITICAL)).isEqualTo(40 * MB);

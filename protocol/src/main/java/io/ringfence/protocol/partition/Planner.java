@@ -99,18 +99,12 @@ public record Planner(
 
     /** Two replicas stop with either node, so a second is added only if a third can follow. */
     private Stream<Option> forGrowth(List<Option> options, int lacking) {
+        int[] choices = new int[table.rows().size()];
+        options.forEach(option -> choices[option.partition()]++);
         return bestOfEach(
                 options.stream()
                         .filter(o -> table.lacking(row(o)) == lacking && isSteady(row(o)))
-                        .filter(
-                                o ->
-                                        options.stream()
-                                                        .filter(
-                                                                other ->
-                                                                        other.partition()
-                                                                                == o.partition())
-                                                        .count()
-                                                >= lacking));
+                        .filter(o -> choices[o.partition()] >= lacking));
     }
 
     private Row row(Option option) {

@@ -25,9 +25,16 @@ public record Room(Placement table, Map<String, Heap> heaps) {
      * What a node reports of its heap.
      *
      * @param freeBytes that it takes before the node is full
+     * @param unmeasuredBytes the most that it has taken since those figures were measured
      * @param replicas by partition
      */
-    public record Heap(long liveBytes, long freeBytes, Map<Integer, Replica> replicas) {
+    public record Heap(
+            long liveBytes, long freeBytes, long unmeasuredBytes, Map<Integer, Replica> replicas) {
+        /** A heap that was just measured. */
+        public Heap(long liveBytes, long freeBytes, Map<Integer, Replica> replicas) {
+            this(liveBytes, freeBytes, 0, replicas);
+        }
+
         long bytes(int partition) {
             return replicas.containsKey(partition) ? replicas.get(partition).bytes() : 0;
         }
@@ -84,6 +91,7 @@ public record Room(Placement table, Map<String, Heap> heaps) {
     private long freeBytes(String node) {
         Heap heap = heaps.get(node);
         return heap.freeBytes()
+                - heap.unmeasuredBytes()
                 - IntStream.range(0, table.rows().size())
                         .filter(p -> table.rows().get(p).nodes().contains(node) && !heap.holds(p))
                         .mapToLong(this::stateBytes)

@@ -75,6 +75,14 @@ class RoomTest {
     }
 
     @Test
+    void whatANodeHasNotMeasuredKeepsMovesFromStartingButWithdrawsNone() {
+        heaps.put("r2", new Room.Heap(30 * MB, 82 * MB, 90 * MB, Map.of()));
+
+        assertThat(room().fits("r2", 1)).isFalse();
+        assertThat(room().overflows("r2")).isFalse();
+    }
+
+    @Test
     void aMoveOverflowsWhenItsPartitionOutgrowsTheNode() {
         source(30, 1, 1);
         table = table.after(new PlacementChange.StartMove(0, new Row.Move("r1", "r2")));
