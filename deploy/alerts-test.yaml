@@ -430,3 +430,49 @@ tests:
         expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceMovesStuck", alertstate="firing"})
         exp_samples:
           - {labels: '{group="g", severity="ticket"}', value: 1}
+
+  - name: a group with partitions pages when one of them has no leader, and not for its placement
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_serving{group="g", replica="r1", state="serving"}', values: 1x4 0x9 1x9}
+      - {series: 'ringfence_serving{group="g-0", replica="r1", state="serving"}', values: 1x24}
+      - {series: 'ringfence_serving{group="g-1", replica="r1", state="serving"}', values: 1x19 0x4}
+      - {series: 'ringfence_partitions{group="g", replica="r1"}', values: 2x24}
+      - {series: 'ringfence_partitions_leaderless{group="g", replica="r1"}', values: 0x19 1x4}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: RingfenceNoLeader, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 22m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceNoLeader", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g", severity="page"}', value: 1}
+          - {labels: '{group="g-1", severity="page"}', value: 1}
+
+  - name: a partition has a gap, a parked message, and a halted and a quarantined replica
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_role{group="g-1", replica="r1", role="leader"}', values: 1x20}
+      - {series: 'ringfence_outbox_stopped{group="g-1", replica="r1", outbox="to.*"}', values: 0 0 1x18}
+      - {series: 'ringfence_outbox_dead_letters{group="g-1", replica="r1", outbox="messages.parked"}', values: 0 0 1x18}
+      - {series: 'ringfence_quarantined{group="g-1", replica="r2"}', values: 0 0 1x18}
+      - {series: 'ringfence_commit_index{group="g-1", replica="r3"}', values: 5+1x20}
+      - {series: 'ringfence_applied_index{group="g-1", replica="r3"}', values: 5x20}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RingfenceOutboxStopped, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 2m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceOutboxStopped", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g-1", outbox="to.*", severity="ticket"}', value: 1}
+      - eval_time: 2m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceDeadLetters", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g-1", outbox="messages.parked", severity="ticket"}', value: 1}
+      - eval_time: 2m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceReplicaDamaged", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g-1", replica="r2", severity="page"}', value: 1}
+      - eval_time: 15m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceReplicaHalted", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g-1", replica="r3", severity="ticket"}', value: 1}

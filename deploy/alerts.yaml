@@ -7,17 +7,20 @@ groups:
   - name: ringfence-pages
     rules:
       # Dead nodes export nothing, so the rule starts from the groups of the last day. One rule covers dead and running
-      # nodes, because nodes that keep restarting would switch between two rules, and neither would fire.
+      # nodes, because nodes that keep restarting would switch between two rules, and neither would fire. A group with
+      # partitions serves by their leaders, whatever its own ringfence_serving says.
       - alert: RingfenceNoLeader
         expr: |
           group by (cluster, namespace, job, group) (last_over_time(ringfence_serving{state="serving"}[1d]))
           unless group by (cluster, namespace, job, group) (ringfence_serving{state="serving"} == 1)
+          unless group by (cluster, namespace, job, group) (ringfence_partitions > 0)
+          or min by (cluster, namespace, job, group) (ringfence_partitions_leaderless) > 0
         for: 1m
         labels: {severity: page}
         annotations:
           summary: >-
-            No node serves the group {{ $labels.group }}. Start the nodes that are down, and run ./ringfence status
-            at one that runs.
+            No node serves the group {{ $labels.group }}, or one of its partitions. Start the nodes that are down, and
+            run ./ringfence status at one that runs.
           manual: docs/operate/when-something-is-wrong.md#by-symptom
 
       - alert: RingfenceNoMetrics
@@ -195,7 +198,7 @@ groups:
         annotations:
           summary: >-
             The outbox {{ $labels.outbox }} of {{ $labels.group }} waits for an operator. Repair its read model, and
-            run ./ringfence outbox accept.
+            run ./ringfence outbox accept. For to.*, a recovery has lost messages: run ./ringfence outbox accept --all.
           manual: docs/use/outbox.md#delivery-has-stopped
 
       - alert: RingfenceDeadLetters

@@ -40,6 +40,7 @@ public final class Replicas {
     private Optional<Failover> failover = Optional.empty();
     private Optional<SnapshotFailure> snapshotFailure = Optional.empty();
     private Optional<ClockStatus> clock = Optional.empty();
+    private Optional<String> halted = Optional.empty();
     private boolean reachable = true;
     private long ageMillis;
 
@@ -104,7 +105,13 @@ public final class Replicas {
         return patient.as(replica);
     }
 
-    static ReplicaStatus failingSnapshots(String replica, String reason) {
+    public static ReplicaStatus halted(String replica, String reason) {
+        Replicas stuck = new Replicas();
+        stuck.halted = Optional.of(reason);
+        return stuck.as(replica);
+    }
+
+    public static ReplicaStatus failingSnapshots(String replica, String reason) {
         Replicas failing = new Replicas();
         failing.snapshotFailure = Optional.of(new SnapshotFailure(EntryId.of(5, 1_100), reason));
         return failing.as(replica);
@@ -141,6 +148,7 @@ public final class Replicas {
         return leader.as(replica);
     }
 
+    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private ReplicaStatus as(String replica) {
         return new ReplicaStatus(
                 "akka://ringfence@10.0.0.1:25520",
@@ -168,7 +176,7 @@ public final class Replicas {
                 ageMillis,
                 ageMillis < 0 ? Optional.empty() : Optional.of(new NamedMembers(MEMBERS, ZERO)),
                 ageMillis < 0 ? Optional.empty() : Optional.of(process(replica)),
-                Optional.empty(),
+                halted.map(why -> new io.ringfence.RulesStatus(1, 1, 1, halted, 0, 0)),
                 snapshotFailure,
                 Optional.empty(),
                 clock);

@@ -38,6 +38,7 @@ import io.ringfence.internal.message.LeadershipTransferMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.StatusMessage;
+import io.ringfence.internal.partition.PlacementMachine;
 import io.ringfence.internal.partition.RunningReplica;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
@@ -69,7 +70,14 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     /** Actor name prefix. Group names contain no dot, so it cannot clash with a group's actor. */
     private static final String ACTOR_PREFIX = "ringfence.group-";
 
+    /** The empty outboxes of a placement table, or its backup, would mislead. */
+    private static final Rejection PARTITIONED =
+            new Rejection.BadRequest(
+                    "the group has partitions: use ReplicaHost.partitioned for their outboxes, and"
+                            + " ringfence backup to save them");
+
     private final ActorSystem<?> system;
+    private final boolean isTable;
     private final GroupContext shared;
     private final Requester<C, R> requester;
     private final Watches<C, R> watches;
@@ -96,6 +104,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
             GroupActorMessage.Refs refs) {
         this.actor = actor;
         this.system = system;
+        this.isTable = machine.getClass().equals(PlacementMachine.class);
         this.shared = shared;
         Executor dispatcher =
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("ringfence.dispatcher"));
@@ -191,6 +200,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<GroupBackup>> backup(Index from, Duration within) {
+        if (isTable) return Requester.rejected(PARTITIONED);
         Optional<String> stopped = shared.published().stopped();
         if (stopped.isPresent()) return Requester.rejected(new Rejection.NotServing(stopped.get()));
         Callbacks callbacks = requester.callbacks();
@@ -317,7 +327,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<List<OutboxStatus>>> outboxes(Duration within) {
-        return LocalOutboxes.status(this, within);
+        return isTable ? Requester.rejected(PARTITIONED) : LocalOutboxes.status(this, within);
     }
 
     @Override

@@ -178,7 +178,7 @@ final class LocalOutboxes<C, R> {
         if (end.isOver()) {
             return CompletableFuture.completedFuture(new Outcome.Unknown<>(NOT_RESUMED));
         }
-        return status(group, end.left())
+        return group.outboxes(end.left())
                 .thenCompose(
                         now ->
                                 now instanceof Outcome.Done<List<OutboxStatus>> done
@@ -196,7 +196,7 @@ final class LocalOutboxes<C, R> {
             String outbox,
             Deadline end,
             BiFunction<OutboxStatus, EntryId, CompletionStage<Outcome<EntryId>>> then) {
-        return status(group, end.left())
+        return group.outboxes(end.left())
                 .thenCompose(
                         status -> {
                             if (!(status instanceof Outcome.Done<List<OutboxStatus>> done)) {

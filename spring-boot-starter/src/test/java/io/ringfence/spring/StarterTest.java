@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.HostedGroup;
+import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -14,6 +15,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.Partitioned;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.http.OperatorHttp;
+import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
@@ -34,6 +36,7 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.actuate.health.StatusAggregator;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -52,12 +55,14 @@ import org.springframework.test.annotation.DirtiesContext;
 class StarterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final AtomicInteger CALLS = new AtomicInteger();
+    private static final int GIVEN_UP = -1;
 
     @TempDir private static Path directory;
 
     @Autowired private HostedGroup<String, Integer> first;
     @Autowired private HostedGroup<Long, Long> second;
     @Autowired private PartitionedClient<Integer, String> third;
+    @Autowired private HostedPartitions<Integer, String> partitions;
     @Autowired private ReplicaHost<?, ?> host;
     @Autowired private OperatorHttp http;
     @Autowired private HealthIndicator health;
@@ -112,12 +117,13 @@ class StarterTest {
 
         @Override
         public Decision<Integer, String> decide(String seen, Context context, Integer number) {
+            if (number == GIVEN_UP) return Decision.publish("numbers").persist(number, "");
             return number <= 0 ? Decision.reply(seen) : send(number - 1).persist(number, "");
         }
 
         @Override
         public String apply(String seen, Integer number) {
-            return seen + number;
+            return number == GIVEN_UP ? seen : seen + number;
         }
     }
 
@@ -162,6 +168,16 @@ class StarterTest {
                             new DriverManagerDataSource(at.jdbcUrl(), at.user(), at.password()));
             jdbc.execute("CREATE TABLE orders (name text)");
             return jdbc;
+        }
+
+        @Bean
+        Outbox<Integer, Integer> numbers() {
+            return Outbox.each(
+                    "numbers",
+                    DeliveryPolicy.DEFAULT.withAttempts(1),
+                    next -> {
+                        throw new IllegalStateException("never");
+                    });
         }
 
         /** Fails twice after it has written. */
@@ -214,6 +230,30 @@ class StarterTest {
                                                     .toList())
                             .containsExactlyInAnyOrder("1", "2", "3", "4", "5");
                 });
+    }
+
+    @Test
+    void theHealthCoversAllPartitions() {
+        third.submit(GIVEN_UP, TIMEOUT).toCompletableFuture().join().orElseThrow();
+        await(
+                () -> {
+                    Health now = health.health();
+                    assertThat(now.getStatus().getCode()).isEqualTo("DEGRADED");
+                    assertThat(now.getDetails().get("groups").toString())
+                            .contains("countdown={state=degraded, summary=3 of 3 partitions serve")
+                            .containsPattern("numbers has dead letters in countdown-\\d \\(1\\)")
+                            .contains("numbers={deadLetters=1, events=0}");
+                });
+        assertThat(
+                        StatusAggregator.getDefault()
+                                .getAggregateStatus(Status.UP, health.health().getStatus()))
+                .as("the node keeps its traffic")
+                .isEqualTo(Status.UP);
+
+        assertThat(partitions.dropDeadLetters("numbers", TIMEOUT).toCompletableFuture().join())
+                .map(Outcome::orElseThrow)
+                .containsExactlyInAnyOrder(0L, 0L, 1L);
+        await(() -> assertThat(health.health().getStatus()).isEqualTo(Status.UP));
     }
 
     @Test

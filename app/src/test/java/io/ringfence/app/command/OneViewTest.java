@@ -11,6 +11,9 @@ import akka.actor.PoisonPill;
 import akka.actor.typed.javadsl.Adapter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.ringfence.GroupHandle;
 import io.ringfence.Ledger;
 import io.ringfence.LedgerHosts;
 import io.ringfence.PartitionStatus;
@@ -117,6 +120,10 @@ class OneViewTest {
                     .contains("ringfence outbox accept report")
                     .contains("ledger-" + far + " (2)", "ringfence outbox retry mails --all");
         }
+        String leader = scene.view("r1").leader(far).orElseThrow();
+        MeterRegistry meters = scene.hosts.host(leader).metrics().orElseThrow();
+        Tags its = Tags.of("group", "ledger-" + far, "outbox", "report");
+        assertThat(meters.get("ringfence.outbox.stopped").tags(its).gauge().value()).isOne();
         assertThat(run("health")).contains("is ready, and the group is degraded");
         assertThat(run("status"))
                 .containsPattern("ledger-" + far + " on r[234]: outbox mails: 2 dead letters")
@@ -153,6 +160,17 @@ class OneViewTest {
         assertThat(exit("", "outbox accept")).isEqualTo(Exit.USAGE);
         assertThat(exit("", "outbox list --partition 4")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("must be from 0 to 3");
+    }
+
+    @Test
+    void theHandleOfTheGroupDoesNotPassOffThePlacementAsItsData() {
+        GroupHandle<?, ?> handle =
+                scene.hosts.host("r1").groups().get(0).handle().toCompletableFuture().join();
+
+        assertThat(handle.outboxes(TIMEOUT).toCompletableFuture().join().toString())
+                .contains("ReplicaHost.partitioned");
+        assertThat(handle.backup(TIMEOUT).toCompletableFuture().join().toString())
+                .contains("ringfence backup");
     }
 
     @Test
@@ -382,9 +400,12 @@ class OneViewTest {
                         assertThat(cluster().stream().flatMap(each -> each.leader().stream()))
                                 .hasSize(2));
 
-        assertThat(exit("", "outbox list --timeout 1s")).isEqualTo(Exit.REJECTED);
-        assertThat(terminal.err()).contains("did not answer", lost);
-        assertThat(terminal.out()).contains("mails of ledger-" + serving + ": 1 dead letter");
+        scene.hosts.await(
+                () -> {
+                    assertThat(exit("", "outbox list --timeout 500ms")).isEqualTo(Exit.REJECTED);
+                    assertThat(terminal.err()).contains("did not answer", lost);
+                    assertThat(terminal.out()).contains("ledger-" + serving + ": 1 dead letter");
+                });
 
         assertThat(exit("", "outbox drop mails --all --timeout 4s")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.out())

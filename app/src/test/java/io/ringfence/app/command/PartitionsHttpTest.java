@@ -20,6 +20,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -160,6 +161,21 @@ class PartitionsHttpTest {
     }
 
     @Test
+    void repairsNeedTheRightToOperate() throws IOException, InterruptedException {
+        for (String path : List.of("/v1/outboxes/accept", "/v1/snapshot", "/v1/leader/new-epoch")) {
+            assertThat(status("viewer", "POST", path, "")).isEqualTo(403);
+        }
+        assertThat(terminal.run(http.port(), "health")).as(terminal.err()).isZero();
+        assertThat(terminal.out()).contains("is ready, and the health of the group is unknown");
+    }
+
+    @Test
+    void aStepDownIsAskedOfEveryPartition() {
+        assertThat(run("", "step-down")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.out()).contains("ledger-0: not done: ", "ledger-1: not done: ");
+    }
+
+    @Test
     void drainSaysWhyItIsRefused() {
         assertThat(run("", "drain", "r1")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("add a node first");
@@ -212,7 +228,7 @@ class PartitionsHttpTest {
                         "ringfence_outbox_age_seconds\\{group=\"ledger-1\",outbox=\"to\\.\\*\"");
         assertThat(PromQuery.ofAlerts())
                 .filteredOn(query -> query.expression().contains("_partitions_"))
-                .hasSize(2)
+                .hasSize(3)
                 .allSatisfy(query -> query.assertIsAnsweredBy(scrape));
     }
 }

@@ -10,6 +10,7 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.Result;
 import io.ringfence.machines.TimestampCommand;
 import java.time.Duration;
 import java.util.List;
@@ -32,20 +33,9 @@ public final class GroupCommands {
         @Override
         public Integer call() {
             JsonNode health = sendForJson(client().request("/health/ready"));
+            if (health.path("partitioned").asBoolean()) return printPartitions((ObjectNode) health);
             String warning = Table.plain(health.path("warning").asText(""));
             long epoch = health.path("epoch").asLong();
-            JsonNode whole = ofPartitions();
-            if (whole.isObject()) {
-                return printResult(
-                        ((ObjectNode) health).set("health", whole),
-                        "%s is ready, and the group is %s: %s"
-                                .formatted(
-                                        client().url(),
-                                        Table.plain(whole.path("state").asText()),
-                                        String.join(
-                                                System.lineSeparator(),
-                                                PartitionsStatusLines.summary(whole))));
-            }
             return printResult(
                     health,
                     warning.isEmpty()
@@ -54,12 +44,25 @@ public final class GroupCommands {
                                     .formatted(client().url(), epoch, warning));
         }
 
-        /** The health of a group with partitions; missing for any other group. */
-        private JsonNode ofPartitions() {
-            return client().outcomeOf(client().request("/v1/partitions"))
-                    .response()
-                    .map(response -> Json.problem(response.body()).path("health"))
-                    .orElse(MissingNode.getInstance());
+        /** Readiness needs no token, but the health of the partitions does. */
+        private int printPartitions(ObjectNode ready) {
+            Result result = client().outcomeOf(client().request("/v1/partitions"));
+            JsonNode whole =
+                    result.response()
+                            .map(response -> Json.problem(response.body()).path("health"))
+                            .orElse(MissingNode.getInstance());
+            String text = "the health of the group is unknown: " + Table.plain(result.reason());
+            if (whole.isObject()) {
+                ready.set("health", whole);
+                text =
+                        "the group is %s: %s"
+                                .formatted(
+                                        Table.plain(whole.path("state").asText()),
+                                        String.join(
+                                                System.lineSeparator(),
+                                                PartitionsStatusLines.summary(whole)));
+            }
+            return printResult(ready, client().url() + " is ready, and " + text);
         }
     }
 

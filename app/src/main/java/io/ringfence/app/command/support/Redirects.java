@@ -15,7 +15,7 @@ final class Redirects {
 
     private static final int TEMPORARY_REDIRECT = 307;
     private static final Pattern PARTITION =
-            Pattern.compile("(.*?(/groups/[A-Za-z0-9_-]+-\\d+))/.*");
+            Pattern.compile("([^?#]*?(/groups/[A-Za-z0-9_-]+-\\d+))/.*");
     private static final Pattern LOOPBACK =
             Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[(0*:)+0*1]");
 

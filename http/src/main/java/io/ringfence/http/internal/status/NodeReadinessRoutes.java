@@ -3,6 +3,8 @@ package io.ringfence.http.internal.status;
 import io.ringfence.GroupHandle;
 import io.ringfence.HostedGroup;
 import io.ringfence.Readiness;
+import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
@@ -62,6 +64,11 @@ public final class NodeReadinessRoutes {
         return StatusRoutes.withTimeout(
                 first.handle()
                         .thenCompose(GroupHandle::status)
-                        .thenApply(status -> StatusRoutes.served(epoch, status)));
+                        .thenApply(status -> served(StatusRoutes.served(epoch, status), first)));
+    }
+
+    private static Response served(JsonObject body, HostedGroup<?, ?> first) {
+        if (first.partitions().isPresent()) body.put("partitioned", true);
+        return Json.response(200, body);
     }
 }

@@ -108,25 +108,25 @@ public record StatusRoutes(
     private static Response ready(ServingState.Serving serving, ReplicaStatus status) {
         Readiness readiness = Readiness.of(serving, status);
         return readiness.ready()
-                ? served(serving.epoch(), status)
+                ? Json.response(200, served(serving.epoch(), status))
                 : Problem.notServing(readiness.reason()).response();
     }
 
-    static Response served(Term epoch, ReplicaStatus status) {
+    static JsonObject served(Term epoch, ReplicaStatus status) {
         return served(epoch, status.heap().flatMap(heap -> heap.warning(status.replica())));
     }
 
-    private static Response served(Term epoch, Optional<String> warning) {
+    private static JsonObject served(Term epoch, Optional<String> warning) {
         JsonObject body = JsonObject.with("ready", true).and("epoch", epoch.value());
         warning.ifPresent(text -> body.put("warning", text));
-        return Json.response(200, body);
+        return body;
     }
 
     /** Whether this node can serve requests, if only by forwarding them. */
     private CompletionStage<Response> serving() {
         ServingState serving = group.serving();
         if (serving instanceof ServingState.Serving s) {
-            return answer(served(s.epoch(), Optional.empty()));
+            return answer(Json.response(200, served(s.epoch(), Optional.empty())));
         }
         if (serving instanceof ServingState.NotServing s) {
             return answer(Problem.notServing(s.reason()).response());

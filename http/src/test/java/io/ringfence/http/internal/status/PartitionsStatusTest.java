@@ -1,0 +1,128 @@
+package io.ringfence.http.internal.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ringfence.EffectsStatus;
+import io.ringfence.Failover;
+import io.ringfence.PartitionStatus;
+import io.ringfence.ReplicaStatus;
+import io.ringfence.http.Replicas;
+import io.ringfence.internal.partition.PartitionsView;
+import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.partition.Placement;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What the status of a group says about its partitions. */
+class PartitionsStatusTest {
+
+    private static final ReplicaStatus LEADER = Replicas.leader("r1", Optional.empty());
+
+    private static PartitionStatus partition(int number, ReplicaStatus... replicas) {
+        return new PartitionStatus(number, "g-" + number, List.of(replicas));
+    }
+
+    private static ReplicaStatus with(OutboxStatus... outboxes) {
+        return Replicas.with(LEADER, new EffectsStatus(0, 0, List.of(outboxes)));
+    }
+
+    private static OutboxStatus failing(String name, long ageMillis, Optional<String> stopped) {
+        return new OutboxStatus(
+                name,
+                1,
+                300,
+                Optional.empty(),
+                ageMillis,
+                true,
+                1,
+                Optional.of("refused"),
+                Optional.empty(),
+                stopped,
+                Optional.empty(),
+                0);
+    }
+
+    private static List<String> problems(PartitionStatus... partitions) {
+        return new PartitionsHealth(List.of(partitions), List.of(LEADER)).problems();
+    }
+
+    @Test
+    void eachReplicaInTroubleIsNamedWithItsPartition() {
+        assertThat(
+                        problems(
+                                partition(0, LEADER, Replicas.halted("r2", "no such class")),
+                                partition(1, LEADER, Replicas.patient("r3", "it differs", 1, 2)),
+                                partition(2, LEADER, Replicas.failingSnapshots("r2", "no disk")),
+                                partition(3, Replicas.lostLeader("r4"), Replicas.follower("r1"))))
+                .containsExactly(
+                        "The replica on r2 has halted in g-0: correct the cause that ringfence"
+                                + " status shows, and restart r2",
+                        "The replica on r3 is quarantined in g-1: ringfence status shows why",
+                        "Snapshots fail on r2 in g-2: correct the cause that ringfence status"
+                                + " shows, and run ringfence snapshot",
+                        "No leader responds in g-3: see ringfence partitions");
+    }
+
+    @Test
+    void allGapsAreOneProblemWithOneCommand() {
+        Optional<String> lost = Optional.of("lost");
+        ReplicaStatus leader = with(failing("to.1", 0, lost), failing("to.2", 0, lost));
+
+        assertThat(
+                        problems(
+                                IntStream.range(0, 10)
+                                        .mapToObj(p -> partition(p, leader))
+                                        .toArray(PartitionStatus[]::new)))
+                .containsExactly(
+                        "Sent messages have a gap in g-0, g-1, g-2, g-3, g-4, g-5, g-6, g-7 and 2"
+                                + " more: accept it with ringfence outbox accept --all");
+    }
+
+    @Test
+    void anOutboxFailsOnceAnEventHasWaitedForTenSeconds() {
+        assertThat(
+                        problems(
+                                partition(0, with(failing("mails", 9_999, Optional.empty()))),
+                                partition(1, with(failing("mails", 10_000, Optional.empty())))))
+                .singleElement()
+                .asString()
+                .startsWith("The outbox mails fails in g-1:");
+    }
+
+    private static ReplicaStatus after(String lost, long atMillis, long timers) {
+        Failover failover = new Failover(lost, 5, Map.of(), atMillis);
+        return Replicas.with(
+                Replicas.leader("r1", Optional.of(failover)),
+                new EffectsStatus(timers, atMillis, List.of()));
+    }
+
+    @Test
+    void theLoadTheTimersAndTheFailoverAreThoseOfThePartitions() {
+        PartitionsStatus status =
+                new PartitionsStatus(
+                        "g",
+                        new PartitionsView(Placement.EMPTY, Map.of(), Set.of()),
+                        List.of(
+                                partition(0, after("r2", 10, 3)),
+                                partition(1, after("r3", 20, 4)),
+                                partition(2, Replicas.unknown("r4"))),
+                        List.of(after("r4", 30, 0)),
+                        new ServingState.Serving(Term.of(5)));
+
+        JsonNode json = new ObjectMapper().valueToTree(status.summary());
+
+        assertThat(json.path("committedEntries").asLong()).isEqualTo(2 * LEADER.commitIndex());
+        assertThat(json.path("timers")).hasToString("{\"count\":7,\"lateMillis\":20}");
+        assertThat(json.at("/lastFailover/name").asText()).isEqualTo("g-1");
+        assertThat(json.at("/lastFailover/lost").asText()).isEqualTo("r3");
+        assertThat(json.path("unanswered").findValuesAsText("name")).containsExactly("g-2");
+    }
+}
