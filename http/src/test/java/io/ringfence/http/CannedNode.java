@@ -4,14 +4,25 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ringfence.FailoverBound;
+import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.http.internal.status.PageRoutes;
+import io.ringfence.http.internal.status.PartitionsJson;
+import io.ringfence.http.internal.status.PartitionsStatus;
 import io.ringfence.http.internal.status.StatusJson;
+import io.ringfence.internal.partition.NodeReport;
+import io.ringfence.internal.partition.PartitionsView;
+import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.Row;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Serves the status page, with whatever group state a test supplies. */
 final class CannedNode implements AutoCloseable {
@@ -32,6 +43,7 @@ final class CannedNode implements AutoCloseable {
     private final ServingLog log = new ServingLog();
     private volatile String refusal = "";
     private volatile String token = "";
+    private volatile Optional<PartitionsStatus> partitions = Optional.empty();
     private long asked;
 
     CannedNode(List<ReplicaStatus> replicas) throws IOException {
@@ -47,6 +59,48 @@ final class CannedNode implements AutoCloseable {
 
     void shows(List<ReplicaStatus> now) {
         replicas = now;
+    }
+
+    /** The replicas become those of the table. Each partition has a replica on each node. */
+    void showsPartitions(List<PartitionStatus> all) {
+        SortedMap<String, Placement.Host> hosts = new TreeMap<>();
+        Map<String, NodeReport> reports = new TreeMap<>();
+        for (ReplicaStatus each : replicas) {
+            hosts.put(each.replica(), new Placement.Host("", false));
+            List<NodeReport.Replica> own =
+                    all.stream().map(p -> report(p, each.replica())).toList();
+            reports.put(each.replica(), new NodeReport("", 1 << 20, 1 << 30, 0, own, 0, true));
+        }
+        Row row = new Row(List.copyOf(hosts.keySet()), Optional.empty(), true, 0, 0);
+        Placement table =
+                new Placement(
+                        1,
+                        hosts,
+                        Collections.nCopies(all.size(), row),
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        0);
+        PartitionsView view = new PartitionsView(table, reports, hosts.keySet());
+        partitions =
+                Optional.of(
+                        new PartitionsStatus("g", view, all, replicas, replicas.get(0).serving()));
+    }
+
+    private static NodeReport.Replica report(PartitionStatus partition, String node) {
+        long epoch =
+                partition
+                        .leader()
+                        .filter(leader -> leader.replica().equals(node))
+                        .map(ReplicaStatus::term)
+                        .orElse(0L);
+        return new NodeReport.Replica(
+                partition.partition(),
+                "",
+                partition.leader().isPresent(),
+                epoch,
+                0,
+                -1,
+                NodeReport.Backlog.NONE);
     }
 
     /** Rejects further requests with that reason, as a node without a group does. */
@@ -80,13 +134,22 @@ final class CannedNode implements AutoCloseable {
             case "/" -> send(exchange, 200, "text/html", PageRoutes.bytesOf("index.html"));
             case "/v1/cluster" -> send(exchange, 200, "application/json", json(cluster()));
             case "/v1/status" -> send(exchange, 200, "application/json", own());
+            case "/v1/partitions" -> send(exchange, 200, "application/json", json(placement()));
             case "/metrics" -> send(exchange, 200, "text/plain", metrics());
             default -> file(exchange, path.substring("/page/".length()));
         }
     }
 
     private Map<String, Object> cluster() {
-        return StatusJson.of(replicas, replicas.get(0).serving());
+        return partitions
+                .map(PartitionsStatus::cluster)
+                .orElseGet(() -> StatusJson.of(replicas, replicas.get(0).serving()));
+    }
+
+    private Map<String, Object> placement() {
+        PartitionsStatus all = partitions.orElseThrow();
+        return new PartitionsJson(all.group(), all.view())
+                .of(all.view().partitions(), all.health());
     }
 
     private byte[] own() throws IOException {
@@ -94,6 +157,7 @@ final class CannedNode implements AutoCloseable {
         body.put("failoverBound", StatusJson.of(BOUND));
         log.note(replicas.get(0).serving());
         body.put("history", StatusJson.history(log.changes(), System.nanoTime()));
+        partitions.ifPresent(all -> body.putAll(all.summary().and("partitioned", true)));
         return json(body);
     }
 

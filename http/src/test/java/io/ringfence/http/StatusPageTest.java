@@ -7,6 +7,7 @@ import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.Failover.Phase;
+import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
@@ -272,6 +273,55 @@ class StatusPageTest {
         assertThat(browser.texts("#failover-phases tbody td"))
                 .containsExactly("12 ms", "12 ms", "68 ms", "80 ms", "170 ms", "250 ms");
         paint("failover");
+    }
+
+    private static PartitionStatus partition(int number, ReplicaStatus... replicas) {
+        return new PartitionStatus(number, "g-" + number, List.of(replicas));
+    }
+
+    private static ReplicaStatus leaderAfter(String lost, long atMillis) {
+        Map<Phase, Long> millis = Map.of(Phase.DETECTED, 0L, Phase.SERVING, 250L);
+        return Replicas.leader("r1", Optional.of(new Failover(lost, 5, millis, atMillis)));
+    }
+
+    @Test
+    void theFailoversAndTheReplicasInTroubleAreThoseOfThePartitions() throws IOException {
+        long now = System.currentTimeMillis();
+        node =
+                new CannedNode(
+                        List.of(
+                                leaderAfter("r9", now),
+                                Replicas.follower("r2"),
+                                Replicas.follower("r3")));
+        node.showsPartitions(
+                List.of(
+                        partition(
+                                0,
+                                leaderAfter("r2", now - 9_000),
+                                Replicas.halted("r2", "<b>no class")),
+                        partition(
+                                1,
+                                leaderAfter("r3", now - 5_000),
+                                Replicas.patient("r3", "it differs", 1, 2)),
+                        partition(2, Replicas.lostLeader("r1"))));
+        browser.open(node.url());
+        browser.await("document.querySelector('#grid .cell')");
+
+        assertThat(browser.texts("#health")).containsExactly("2 of 3 partitions serve. 3 problems");
+        assertThat(browser.texts("#problems li"))
+                .anyMatch(text -> text.contains("r2 has halted in g-0"));
+        assertThat(browser.texts("#grid tbody tr"))
+                .containsExactly(
+                        "g-0 leader halted follower 0 B –",
+                        "g-1 leader follower quarantined 0 B –",
+                        "g-2 does not answer no leader no leader no leader 0 B –");
+        assertThat(browser.eval("document.querySelector('#grid .missing').title"))
+                .isEqualTo("<b>no class");
+        assertThat(browser.texts("#timers").get(0)).endsWith("These figures lack g-2.");
+        assertThat(browser.texts("#failover").get(0)).contains("r3 was lost. r1 led g-1 0.25 s");
+        assertThat(browser.texts("#failovers").get(0)).contains("g-0", "r2 lost");
+        assertThat(browser.errors()).isEmpty();
+        paint("partitions");
     }
 
     @Test
