@@ -176,6 +176,15 @@ class PartitionsHttpTest {
     }
 
     @Test
+    void theEntriesOfAllPartitionsNeedTheRightToInspect() throws IOException, InterruptedException {
+        assertThat(status("viewer", "GET", "/v1/inspect/entries", "")).isEqualTo(403);
+        assertThat(run("", "inspect", "entries", "--search", "Credited"))
+                .as(terminal::err)
+                .isZero();
+        assertThat(terminal.out()).contains("\"partition\":", "Credited");
+    }
+
+    @Test
     void drainSaysWhyItIsRefused() {
         assertThat(run("", "drain", "r1")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("add a node first");

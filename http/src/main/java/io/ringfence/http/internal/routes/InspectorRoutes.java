@@ -125,8 +125,9 @@ public final class InspectorRoutes {
         if (cause instanceof Listing.Missing && kind != Kind.STATE) {
             return Problem.rejected(404, cause.getMessage());
         }
-        if (cause instanceof IllegalArgumentException)
+        if (cause instanceof IllegalArgumentException) {
             return Problem.badRequest(cause.getMessage());
+        }
         if (cause instanceof IllegalStateException) return Problem.notServing(cause.getMessage());
         throw new CompletionException(cause);
     }
