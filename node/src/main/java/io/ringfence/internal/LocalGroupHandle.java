@@ -38,7 +38,6 @@ import io.ringfence.internal.message.LeadershipTransferMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.StatusMessage;
-import io.ringfence.internal.partition.PlacementMachine;
 import io.ringfence.internal.partition.RunningReplica;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
@@ -77,7 +76,6 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
                             + " ringfence backup to save them");
 
     private final ActorSystem<?> system;
-    private final boolean isTable;
     private final GroupContext shared;
     private final Requester<C, R> requester;
     private final Watches<C, R> watches;
@@ -89,6 +87,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     private final ActorRef<GroupActorMessage> actor;
     private volatile MemberGuard guard =
             (change, within) -> CompletableFuture.completedFuture(Optional.empty());
+    private volatile boolean isTable;
     private ActorRef<GroupMessage<C, R>> ref;
 
     /** Says why a membership change must not be made. */
@@ -104,7 +103,6 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
             GroupActorMessage.Refs refs) {
         this.actor = actor;
         this.system = system;
-        this.isTable = machine.getClass().equals(PlacementMachine.class);
         this.shared = shared;
         Executor dispatcher =
                 system.dispatchers().lookup(DispatcherSelector.fromConfig("ringfence.dispatcher"));
@@ -242,6 +240,10 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     void guardMembers(MemberGuard by) {
         guard = by;
+    }
+
+    void markAsTable() {
+        isTable = true;
     }
 
     RunningReplica<C, R> running() {

@@ -204,6 +204,7 @@ public final class NodeGroups {
                                         group.name()),
                                 directory,
                                 url));
+        table.markAsTable();
         table.guardMembers(partitions::whyNot);
         reachability.delayDowning(ELECTIONS);
         return partitions;

@@ -413,6 +413,12 @@ class OneViewTest {
                 .contains(lost + ": not done: it has no leader");
         assertThat(terminal.err()).contains("2 of 4 partitions have not confirmed it");
 
+        scene.hosts.await(
+                () -> {
+                    assertThat(exit("", "snapshot --timeout 1s")).isNotZero();
+                    assertThat(terminal.out()).contains("ledger-" + serving + ": snapshot at");
+                });
+
         JsonNode status = scene.get("r1", "/v1/status");
         assertThat(status.at("/health/state").asText()).isEqualTo("not-serving");
         assertThat(status.path("unanswered").findValuesAsText("name")).contains(lost).hasSize(2);

@@ -22,7 +22,6 @@ final class LeaderCheck {
     static boolean isNeeded(HttpRequest request) {
         return !request.isRead()
                 && !request.has("Ringfence-Session")
-                && !request.path().startsWith("/v1/outboxes")
                 && !request.path().startsWith("/v1/sessions")
                 && !request.path().startsWith("/v1/timestamps");
     }
@@ -34,7 +33,9 @@ final class LeaderCheck {
             return first(LEASES, path.substring(LEASES.length() + 1).split("/", 2)[0]);
         }
         if (path.equals("/v1/transactions")) return first(KEYS, anyKey(write.body()));
-        return HttpRequest.get("/v1/members");
+        // With partitions, these writes go to their leaders, and need none for the members.
+        boolean anyLeader = path.matches("/v1/(outboxes/.*|leader/.*|snapshot)");
+        return HttpRequest.get(anyLeader ? "/v1/members?probe=true" : "/v1/members");
     }
 
     private static HttpRequest first(String listing, String escapedPrefix) {

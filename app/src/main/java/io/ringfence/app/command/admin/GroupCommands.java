@@ -27,7 +27,8 @@ public final class GroupCommands {
             name = "health",
             description = {
                 "Reports whether the group is serving, and whether the node's replica can vote.",
-                "Exits with 1 if the node is not healthy."
+                "Exits with 1 if the node is not healthy. With partitions, also prints the problems"
+                        + " of all, which do not change the exit code."
             })
     public static final class Health extends ClientCommand {
         @Override

@@ -22,9 +22,11 @@ import io.ringfence.internal.partition.OperatorCall;
 import io.ringfence.internal.partition.OperatorCall.Action;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -32,6 +34,7 @@ import java.util.stream.IntStream;
 /** {@code /v1/partitions}: shows the placement, drains a node, and prepares a backup. */
 public record PartitionRoutes(HttpSettings settings, String group, HostedPartitions<?, ?> hosted) {
     private static final Body.Limit BODY = Body.Limit.of("a drain request", 4 * 1024);
+    private static final Response NOTHING = Json.response("{}");
 
     /** Adds these to the routes of the placement table, and makes those cover all partitions. */
     public void addTo(Routes routes) {
@@ -44,6 +47,7 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
         extend(routes, "/v1/leader/new-epoch", settings.forOperators(), this::newEpoch);
         extend(routes, "/v1/leader/promote", settings.forOperators(), this::newEpoch);
         extend(routes, "/v1/leader/step-down", settings.forOperators(), this::stepDown);
+        answerProbes(routes);
     }
 
     private NodePartitions<?, ?> current() {
@@ -66,25 +70,47 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
                 200, new PartitionsJson(group, status.view()).of(shown, status.health()));
     }
 
-    /** Extends a route of the table to every partition. The table's fields stay in the response. */
+    /**
+     * Extends a route of the table to every partition. While the table serves, its fields stay in
+     * the response.
+     */
     private void extend(
             Routes routes,
             String path,
             HttpSettings limits,
             BiFunction<Integer, Duration, CompletionStage<Outcome<EntryId>>> send) {
-        Routes.Handler table =
-                routes.at(path).orElseThrow().endpoint().methods().get("POST").handler();
+        Routes.Handler table = handler(routes, "POST", path);
         routes.on(
                 "POST",
                 path,
                 Access.OPERATE,
                 (request, none) -> {
                     Duration within = Requests.timeout(request, limits);
-                    return table.handle(request, none)
-                            .thenCombine(
-                                    each().send(Optional.empty(), p -> send.apply(p, within)),
-                                    PartitionRoutes::extended);
+                    CompletionStage<Response> own =
+                            current().tableHandle().serving() instanceof ServingState.Serving
+                                    ? table.handle(request, none)
+                                    : CompletableFuture.completedFuture(NOTHING);
+                    return own.thenCombine(
+                            each().send(Optional.empty(), p -> send.apply(p, within)),
+                            PartitionRoutes::extended);
                 });
+    }
+
+    /** A command reads the members before it writes, to see whether the node reaches a leader. */
+    private void answerProbes(Routes routes) {
+        Routes.Handler table = handler(routes, "GET", "/v1/members");
+        routes.on(
+                "GET",
+                "/v1/members",
+                Access.STATUS,
+                (request, none) ->
+                        request.query("probe").isPresent() && current().serves()
+                                ? CompletableFuture.completedFuture(NOTHING)
+                                : table.handle(request, none));
+    }
+
+    private static Routes.Handler handler(Routes routes, String method, String path) {
+        return routes.at(path).orElseThrow().endpoint().methods().get(method).handler();
     }
 
     private static Response extended(Response table, List<EachPartition.Result<EntryId>> results) {
