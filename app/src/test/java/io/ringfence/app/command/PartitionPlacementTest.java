@@ -72,7 +72,7 @@ class PartitionPlacementTest {
     private void growToThreeNodes() throws InterruptedException {
         start("r2");
         start("r3");
-        fillHeap("r3", 69);
+        fillHeap("r3", 13);
         hosts.await(() -> assertThat(view("r1").up()).hasSize(3));
         succeed("member add r2 r3");
 
@@ -80,7 +80,7 @@ class PartitionPlacementTest {
         awaitOutput("partitions --json", "degraded");
         awaitVoters("r1", "r2", "r3");
 
-        fillHeap("r3", 20);
+        fillHeap("r3", 5);
         awaitOutput("partitions", "4 of 4 partitions serve, any 1 node may fail");
     }
 
@@ -93,18 +93,18 @@ class PartitionPlacementTest {
     }
 
     /**
-     * Only r1 lacks the partitions of r2. Its buffers for one more replica take 5 % of its heap.
+     * Only r1 lacks the partitions of r2. Its buffers for one more replica take 1 % of its heap.
      */
     private void aDrainWaitsForRoomForTheLargePartition() {
         long percentBytes = Runtime.getRuntime().maxMemory() / 100;
         int spare = 1 + (int) (10_000_000 / percentBytes);
         int large = partitionOn("r2");
-        String text = "x".repeat(100_000);
-        for (int n = 0; n < (spare + 1) * percentBytes / 4 / text.length(); n++) {
+        String text = "x".repeat(200_000);
+        for (int n = 0; n < spare * percentBytes * 3 / 10 / text.length(); n++) {
             var note = new Ledger.Note(hosts.account("n" + n + "-", large), text);
             done(hosts.client("r1").submit(note, TIMEOUT));
         }
-        fillHeap("r1", 65 - spare);
+        fillHeap("r1", 13 - spare);
         hosts.await(
                 () -> assertThat(ZONES.keySet()).noneMatch(n -> view(n).room().fits("r1", large)));
 
@@ -175,10 +175,11 @@ class PartitionPlacementTest {
     }
 
     private void start(String node) throws InterruptedException {
-        String settings = "ringfence { join = on, zone = " + ZONES.get(node) + " }";
+        String settings =
+                "ringfence { heap.full = 14%, join = on, zone = " + ZONES.get(node) + " }";
         var listening = new HttpListening("127.0.0.1", 0, Optional.empty(), Optional.empty());
         servers.put(node, OperatorHttp.start(hosts.start(node, settings), listening));
-        fillHeap(node, 20);
+        fillHeap(node, 5);
     }
 
     private void fillHeap(String node, int percent) {

@@ -129,7 +129,9 @@ final class LeaderReplication {
         step.become(step.replication().membership().asking(Optional.of(asked)));
         boolean applied = !r.progress().get(step.localReplica()).confirmed().isBefore(asked);
         if (applied) {
-            step.handOver("the replica on this node, " + step.localReplica() + ", was removed");
+            boolean demoted = step.members().learners().containsKey(step.localReplica());
+            String why = demoted ? "is a learner now" : "was removed";
+            step.handOver("the replica on this node, " + step.localReplica() + ", " + why);
         }
     }
 
