@@ -90,8 +90,9 @@ public final class InspectCommands {
                     client().request("/v1/inspect/" + route())
                             .query("search=" + NodeCalls.escaped(search))
                             .query("limit=" + items);
-            if (partition != null)
+            if (partition != null) {
                 request = request.query("partition=" + NodeCalls.escaped(partition));
+            }
             return sendForJson(from == null ? request : request.query("from=" + from));
         }
 
