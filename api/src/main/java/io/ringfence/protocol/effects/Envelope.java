@@ -18,6 +18,9 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
     /** The name under which metrics show the outboxes to all receivers together. */
     public static final String ALL_RECEIVERS = "to.*";
 
+    /** The version of a message that only moves the receiver's position past a gap. */
+    public static final int NO_COMMAND = -1;
+
     private static final String TO = "to.";
     private static final String FROM = "from.";
 

@@ -245,10 +245,7 @@ final class LeaderCommands {
             return Optional.of("the outbox " + a.outbox() + " has no dead letter " + a.upTo());
         }
         EntryId upTo = a.upTo().entry();
-        // An inbox has the ids of its sender's log.
-        if (upTo.compareTo(r.log().lastId()) <= 0 || Envelope.isInbox(a.outbox())) {
-            return Optional.empty();
-        }
+        if (upTo.compareTo(r.log().lastId()) <= 0) return Optional.empty();
         return Optional.of(
                 "the entry " + upTo + " does not exist: the log ends at " + r.log().lastId());
     }

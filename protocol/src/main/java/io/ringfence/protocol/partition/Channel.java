@@ -56,6 +56,12 @@ public record Channel(int from, int to, EventId position) {
                 Payload.EMPTY, new Envelope(from, NO_MESSAGE, NO_MESSAGE, 0).around(Metadata.NONE));
     }
 
+    /** A message that takes the place of those which the receiver has lost after its receipt. */
+    Letter skip(EventId receipt, EventId upTo) {
+        Envelope envelope = new Envelope(from, receipt, upTo, Envelope.NO_COMMAND);
+        return new Letter(Payload.EMPTY, envelope.around(Metadata.NONE));
+    }
+
     /**
      * Whether the receipt fits the messages that this partition has sent. Otherwise one of the two
      * partitions has lost committed entries. What a receiver has lost before the acknowledgement is

@@ -158,21 +158,19 @@ final class ChannelSender {
     /** Records the later position on both sides, so that the next leader and a backup agree. */
     private void closeGap(EventId receipt) {
         EventId acknowledged = port.committed().written(outbox);
-        boolean receiverLost = acknowledged.isAfter(receipt);
-        Acknowledgement level =
-                receiverLost
-                        ? new Acknowledgement(
-                                Envelope.inboxFrom(channel.from()), acknowledged, true)
-                        : new Acknowledgement(outbox, receipt, true);
-        sending = true;
-        port.acknowledge(
-                receiverLost ? channel.to() : channel.from(),
-                level,
-                Optional.empty(),
-                result -> {
-                    sending = false;
-                    pause();
-                });
+        if (acknowledged.isAfter(receipt)) {
+            List<Channel.Letter> skip = List.of(channel.skip(receipt, acknowledged));
+            sending = port.send(channel.to(), skip, results -> probeAgain());
+        } else {
+            sending = true;
+            Acknowledgement level = new Acknowledgement(outbox, receipt, true);
+            port.acknowledge(channel.from(), level, Optional.empty(), result -> probeAgain());
+        }
+    }
+
+    private void probeAgain() {
+        sending = false;
+        pause();
     }
 
     private long acknowledge(PendingEffects committed) {

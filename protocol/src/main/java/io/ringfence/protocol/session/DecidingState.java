@@ -128,7 +128,10 @@ public record DecidingState<S>(
         Payload payload = ((Content.Command) message.content()).payload();
         Metadata metadata = Envelope.opened(message.metadata());
         Entry command = with(message, new Content.Command(payload, Optional.empty(), metadata));
-        EncodedDecision<S> decision = machine.decide(state, command, version, format);
+        EncodedDecision<S> decision =
+                envelope.version() == Envelope.NO_COMMAND
+                        ? withoutEvents(EntryEffects.NONE)
+                        : machine.decide(state, command, version, format);
         EntryEffects result =
                 decision.refusal()
                         .map(why -> EntryEffects.NONE.sending(List.of(Sent.parked(payload, why))))
