@@ -104,7 +104,7 @@ public final class RecoveryRules {
     /**
      * The next change that lets a partition bootstrap from its recovery source. The row first gets
      * that node, which an old table may not know of, and loses the nodes that were drained because
-     * they never return. A report of the new group's leader makes a late change ineffective.
+     * they never return. After a late change, the new leader's report corrects the row.
      */
     public static Optional<PlacementChange> rowChange(
             Placement table, int partition, String source, Set<String> up) {

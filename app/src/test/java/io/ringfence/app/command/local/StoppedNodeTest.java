@@ -219,4 +219,27 @@ class StoppedNodeTest {
             assertThat(count(counter, 1)).isEqualTo(4);
         }
     }
+
+    @Test
+    void aReplicaIsEmptiedOnlyWithAConfirmationAndCanThenBeRestored() throws Exception {
+        Path directory = copy();
+        Map<String, String> place =
+                Map.of(
+                        "RINGFENCE_GROUP",
+                        "counter",
+                        "RINGFENCE_REPLICA",
+                        "r1",
+                        "RINGFENCE_DATA_DIR",
+                        directory.toString());
+        assertThat(terminal.run(place, "empty-replica")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.out()).contains("its log ends with entry", "--yes");
+        assertThat(terminal.run(Map.of(), restore("counter", directory))).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("ringfence empty-replica --group counter --replica r1");
+
+        assertThat(terminal.run(place, "empty-replica", "--yes")).as(terminal.err()).isZero();
+
+        assertThat(terminal.run(Map.of(), restore("counter", directory)))
+                .as(terminal.err())
+                .isZero();
+    }
 }

@@ -1,0 +1,144 @@
+package io.ringfence.multijvm.guides;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Application;
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.Ports;
+import io.ringfence.multijvm.harness.Terminal;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two nodes of {@code examples/bank} lose their disks, and the manual's commands recover it. */
+@Tag("ci")
+class BankRecoveryIT {
+    private static final Path EXAMPLE =
+            Path.of("..", "examples", "bank", "src", "main").toAbsolutePath();
+    private static final Duration WITHIN = Duration.ofMinutes(4);
+    private static final String TOTAL =
+            "{\"accounts\":100,\"cents\":10000000,\"sent\":%1$d,\"received\":%1$d}";
+
+    /** The bank uses four ports above each of this one, and 100 and 200 more. */
+    private final int base = Ports.freeInARow(205);
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final TutorialPage page =
+            TutorialPage.read("../operate/backup-and-recovery.md", Map.of());
+
+    @TempDir Path root;
+    private Terminal bank;
+    private int commands;
+
+    @AfterEach
+    void stop() {
+        if (bank != null) bank.end();
+    }
+
+    @Test
+    void theManualRecoversTwoLostDisks() throws Exception {
+        page.takeOnly("## Recover a group with partitions");
+        Path classes = compile();
+        installLauncher();
+        start(classes);
+        transfer(1);
+        bank.end();
+        for (String lost : List.of("r3", "r4")) {
+            Files.move(root.resolve("data").resolve(lost), root.resolve(lost + "-lost"));
+        }
+
+        assertThat(next(1)).contains("there are no findings of r2 yet");
+        assertThat(next(1))
+                .contains("is recovered from r1", "is recovered from r2", "keeps its majority");
+        assertThat(next(0)).contains("r1 is prepared");
+        assertThat(next(0)).contains("r2 is prepared");
+        start(classes);
+        transfer(2);
+
+        assertThat(next(0)).contains("8 of 8 partitions serve");
+        assertThat(next(0)).contains("nothing to accept");
+        assertThat(next(0)).contains("saved 8 partitions of the group accounts");
+        assertThat(page.isDone()).isTrue();
+    }
+
+    private static Path compile() throws IOException {
+        try (Stream<Path> files = Files.walk(EXAMPLE.resolve("java"))) {
+            return Application.compile(
+                    "bank", NodeProcess.jar(), files.filter(Files::isRegularFile).toList());
+        }
+    }
+
+    /** The real one would check whether it has to build the jar. */
+    private void installLauncher() throws IOException {
+        Path launcher =
+                Files.writeString(
+                        root.resolve("ringfence"),
+                        "#!/bin/sh\nRINGFENCE_URL=http://127.0.0.1:%d RINGFENCE_TIMEOUT=30s exec java -jar '%s' \"$@\"\n"
+                                .formatted(base + 101, NodeProcess.jar()));
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private void start(Path classes) {
+        String line =
+                "java -Dbank.base-port=%d -cp '%s:%s:%s' bank.demo.Demo data"
+                        .formatted(base, classes, EXAMPLE.resolve("resources"), NodeProcess.jar());
+        bank = Terminal.run(line, root, "bank");
+        Await.until(
+                "the bank is ready",
+                WITHIN,
+                () -> bank.output().contains("Ready.") || !bank.isAlive(),
+                bank::output);
+        assertThat(bank.output()).contains("Ready.");
+    }
+
+    /** Runs the page's next command, and returns its output. */
+    private String next(int exitCode) {
+        Terminal command = Terminal.run(page.takeCommand(), root, "command-" + ++commands);
+        assertThat(command.exitCode(WITHIN)).as(command::output).isEqualTo(exitCode);
+        return command.output();
+    }
+
+    /** Sends 20 transfers, and waits until those of all rounds have arrived. */
+    private void transfer(int round) throws IOException, InterruptedException {
+        for (int n = 1; n <= 20; n++) {
+            String form = "account=a%d&to=a%d&cents=%d".formatted(n, 5 * n, n);
+            HttpRequest request =
+                    HttpRequest.newBuilder(url("/transfer"))
+                            .POST(HttpRequest.BodyPublishers.ofString(form))
+                            .build();
+            assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
+                    .isEqualTo("done");
+        }
+        Await.until(
+                "the total is exact",
+                WITHIN,
+                () -> total().equals(TOTAL.formatted(20 * round)),
+                this::total);
+    }
+
+    private String total() {
+        return http.sendAsync(
+                        HttpRequest.newBuilder(url("/total")).build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
+    }
+
+    private URI url(String path) {
+        return URI.create("http://127.0.0.1:" + (base + 1) + path);
+    }
+}
