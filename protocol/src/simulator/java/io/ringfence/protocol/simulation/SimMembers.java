@@ -19,6 +19,7 @@ final class SimMembers implements SimFeature {
     private final SplittableRandom chance;
     private final List<SimNode> nodes;
     private final boolean active;
+    private final boolean demotes;
     private final int stepsPerChange;
     private Optional<MemberChange> last = Optional.empty();
 
@@ -27,6 +28,7 @@ final class SimMembers implements SimFeature {
         this.chance = run.draws().of("members");
         this.nodes = run.nodes();
         this.active = run.draws().has("membership changes", 100) && run.settings().joiners() > 0;
+        this.demotes = run.draws().has("demotions", 40);
         this.stepsPerChange = chance.nextInt(4) == 0 ? 6 : 30;
     }
 
@@ -51,6 +53,7 @@ final class SimMembers implements SimFeature {
         List<ReplicaId> learners = new ArrayList<>(now.learners().keySet());
         List<ReplicaId> strangers = new ArrayList<>();
         for (SimNode n : nodes) if (!now.all().contains(n.id)) strangers.add(n.id);
+        if (demotes && chance.nextInt(5) == 0) return new MemberChange.Demote(one(voters));
         int dice = chance.nextInt(10);
         if (dice < 4 && !learners.isEmpty() && voters.size() < VOTERS_MAX) {
             return new MemberChange.Promote(some(learners));

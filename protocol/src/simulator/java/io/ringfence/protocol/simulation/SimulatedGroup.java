@@ -66,6 +66,7 @@ public final class SimulatedGroup {
                         .with("wrong clocks", false)
                         .with("steps of all clocks", false)
                         // These only prolong a run.
+                        .with("demotions", false)
                         .with("idle", false)
                         .with("lost source", false)
                         .with("faulty apply", false)

@@ -93,7 +93,8 @@ class MutantTest {
 
     /** To shorten the search, every run has the features that its mutant needs. */
     private static SimChance draws(Mutant mutant, long seed) {
-        SimChance draws = new SimChance(seed);
+        // No mutant needs demotions, which take the place of other changes.
+        SimChance draws = new SimChance(seed).with("demotions", false);
         if (OF_MEMBERS.contains(mutant)) draws.with("joiners", true).with("lost disk", true);
         if (OF_LOGS.contains(mutant)) draws.with("snapshots", true).with("log limits", true);
         if (OF_LEASES.contains(mutant)) {

@@ -1,6 +1,8 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.partition.MessageCut;
 import io.ringfence.protocol.partition.PartitionMutant;
@@ -37,8 +39,8 @@ final class PartitionSimulation {
 
     private static final long REST_MILLIS = 180_000;
 
-    /** Parked messages are retried at least every 32 s. */
-    private static final long DRAIN_MILLIS = 90_000;
+    /** Parked messages are retried at least this often. */
+    private static final long PARKED_MILLIS = 32_000;
 
     private static final long REQUEST_MILLIS = 500;
 
@@ -114,6 +116,7 @@ final class PartitionSimulation {
 
     private void scenarios(List<Simulation> groups) {
         if (draws.has("lost zone", 50)) then(outages::loseZone);
+        if (draws.has("stale table", 20)) then(this::wipeFirstNode);
         if (draws.has("full of messages", 20)) fillHeaps();
         if (draws.has("dead node drained", 20)) then(this::drainDeadNode);
         if (draws.has("late recovery", 25)) then(new SimRecovery(cluster)::strike);
@@ -146,9 +149,26 @@ final class PartitionSimulation {
                 REST,
                 () -> operator.submit(new PlacementChange.Resume(cluster.placement().pause())),
                 () -> cluster.placement().pause() == 0);
-        cluster.require(DRAIN + ", in full heaps", DRAIN_MILLIS, this::isDrained);
+        requireDrain(DRAIN + ", in full heaps");
         table.count("full heaps drained");
         rest();
+    }
+
+    /**
+     * An initial node loses its disk, and is cut off once it has the first rows of the table again.
+     */
+    private void wipeFirstNode() {
+        SimNode n = cluster.nodes().get(0);
+        if (!table.disks().mayLose(n, true)) return;
+        table.crash(n);
+        table.erase(n);
+        table.join(n);
+        table.start(n);
+        long end = millis() + table.catchUpMillis();
+        while (cluster.tableAfter(n.applied).rows().isEmpty() && table.time().step(end)) {}
+        for (SimNode other : table.nodes()) if (other != n) table.cut(other, n);
+        table.pass(2 * SimRequests.TIMEOUT_MILLIS);
+        table.count("nodes wiped");
     }
 
     private void drainDeadNode() {
@@ -178,7 +198,7 @@ final class PartitionSimulation {
         cluster.traffic = Traffic.NONE;
         cluster.corrected = true;
         repeat(REST, operator::complete, () -> unrest().isEmpty());
-        cluster.require(DRAIN, DRAIN_MILLIS, this::isDrained);
+        requireDrain(DRAIN);
         if (table.await(table.servingMillis(), () -> conflicts().isEmpty())) return;
         throw new PropertyViolation(CONSISTENT, conflicts() + cluster.summary());
     }
@@ -187,8 +207,22 @@ final class PartitionSimulation {
         return IntStream.range(0, cluster.partitions().size());
     }
 
-    private boolean isDrained() {
-        return partitions().allMatch(p -> cluster.effects(p).outboxes().isEmpty());
+    /** A backlog may take any time, but it has to move. Every chain of messages has an end. */
+    private void requireDrain(String property) {
+        while (partitions().anyMatch(p -> !cluster.effects(p).outboxes().isEmpty())) {
+            boolean parked =
+                    partitions()
+                            .anyMatch(p -> !cluster.effects(p).outbox(Envelope.PARKED).isEmpty());
+            List<SortedMap<String, OutboxQueue>> before = waiting();
+            cluster.require(
+                    property,
+                    table.servingMillis() + (parked ? PARKED_MILLIS : 0),
+                    () -> !waiting().equals(before));
+        }
+    }
+
+    private List<SortedMap<String, OutboxQueue>> waiting() {
+        return partitions().mapToObj(p -> cluster.effects(p).outboxes()).toList();
     }
 
     private List<String> conflicts() {

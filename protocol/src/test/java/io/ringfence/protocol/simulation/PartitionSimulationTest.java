@@ -51,7 +51,7 @@ class PartitionSimulationTest {
     @Test
     void manyPartitionsMoveBetweenManyNodes() {
         long seed = Math.max(1, ONLY);
-        SimChance draws = with(seed, "calm start, zones, drains");
+        SimChance draws = with(seed, "calm start", "zones", "drains");
         Size size =
                 new Size(5, Integer.getInteger("nodes", 12), Integer.getInteger("partitions", 16));
         assertThat(run(seed, draws, size)).containsKeys("messages", "replicas deleted");
@@ -74,43 +74,53 @@ class PartitionSimulationTest {
         }
     }
 
-    /**
-     * The search starts with the seed that found the mutant last, and has the features it needs.
-     */
+    /** The search starts with the seed that found the mutant last. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    RESPONSE_BEFORE_COMMIT     | 1 | leaves a gap       | calm start, usurper
-                    GAPS_NOT_PROBED            | 1 | agree on their     | late recovery
-                    REPLIES_THROTTLED          | 1 | messages drain     | calm start
-                    FULL_FOR_MESSAGES          | 1 | messages drain     | full of messages
-                    DELETION_BY_THE_TABLE      | 1 | replica is deleted | calm start, drains
-                    BOOTSTRAP_BY_A_STALE_TABLE | 1 | one leader         | one initial node, lost disk, no snapshots
-                    DATA_AWAITS_THE_TABLE      | 1 | a majority serves  | calm start, early blackout, four initial nodes
-                    INITIAL_VOTERS_STAY        | 1 | three zones        | zones, lost zone, four initial nodes
-                    READINESS_AWAITS_THE_TABLE | 1 | takes traffic      | calm start, early blackout, four initial nodes
-                    READINESS_AWAITS_ALL       | 1 | takes traffic      | calm start, early blackout, four initial nodes
-                    """)
-    void theSimulatorFindsEachMutant(
-            PartitionMutant mutant, long known, String property, String features) {
+    @CsvSource({
+        "RESPONSE_BEFORE_COMMIT, 3, only a recovery leaves a gap",
+        "GAPS_NOT_PROBED, 2, the partitions agree on their messages",
+        "REPLIES_THROTTLED, 1, accepted messages drain",
+        "FULL_FOR_MESSAGES, 1, accepted messages drain",
+        "DELETION_BY_THE_TABLE, 1, no voter's replica is deleted",
+        "BOOTSTRAP_BY_A_STALE_TABLE, 1, one leader an epoch",
+        "DATA_AWAITS_THE_TABLE, 5, a partition with a majority serves",
+        "INITIAL_VOTERS_STAY, 1, the loss of one of three zones leaves the table a majority",
+        "READINESS_AWAITS_THE_TABLE, 5, a node whose requests would succeed takes traffic",
+        "READINESS_AWAITS_ALL, 2, a node whose requests would succeed takes traffic"
+    })
+    void theSimulatorFindsEachMutant(PartitionMutant mutant, long known, String property) {
         long seed = known;
-        while (!violation(mutant, with(seed, features)).contains(property)) {
+        while (!violation(mutant, draws(mutant, seed)).startsWith(property)) {
             assertThat(++seed)
                     .as("the seeds tried for %s", mutant)
                     .isLessThan(known + SEEDS_FOR_A_MUTANT);
         }
         if (seed == known) return;
         // The violation must be due to the mutant.
-        assertThat(violation(PartitionMutant.NONE, with(seed, features))).isEmpty();
+        assertThat(violation(PartitionMutant.NONE, draws(mutant, seed))).isEmpty();
         System.out.println("To skip the search, give " + mutant + " the seed " + seed);
     }
 
-    private static SimChance with(long seed, String features) {
+    /** To shorten the search, every run has the features that its mutant needs. */
+    private static SimChance draws(PartitionMutant mutant, long seed) {
+        return switch (mutant) {
+            case NONE -> with(seed);
+            case RESPONSE_BEFORE_COMMIT -> with(seed, "calm start", "usurper");
+            case GAPS_NOT_PROBED -> with(seed, "late recovery");
+            case REPLIES_THROTTLED -> with(seed, "calm start");
+            case FULL_FOR_MESSAGES -> with(seed, "full of messages");
+            case DELETION_BY_THE_TABLE -> with(seed, "calm start", "drains");
+            case BOOTSTRAP_BY_A_STALE_TABLE ->
+                    with(seed, "one initial node", "stale table").with("snapshots", false);
+            case INITIAL_VOTERS_STAY -> with(seed, "zones", "lost zone", "four initial nodes");
+            case DATA_AWAITS_THE_TABLE, READINESS_AWAITS_THE_TABLE, READINESS_AWAITS_ALL ->
+                    with(seed, "calm start", "early blackout", "four initial nodes");
+        };
+    }
+
+    private static SimChance with(long seed, String... features) {
         SimChance draws = new SimChance(seed);
-        for (String each : features.split(", ", -1))
-            draws.with(each.replaceFirst("^no ", ""), !each.startsWith("no "));
+        for (String each : features) draws.with(each, true);
         return draws;
     }
 

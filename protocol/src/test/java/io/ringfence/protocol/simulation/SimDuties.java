@@ -1,5 +1,6 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
@@ -129,36 +130,26 @@ final class SimDuties {
                 group,
                 said ->
                         cluster.requests.readTable(
-                                node,
-                                read -> {
-                                    seen.accept(read);
-                                    change(
-                                            group,
-                                            said,
-                                            said.flatMap(
-                                                    named ->
-                                                            read.flatMap(
-                                                                    now ->
-                                                                            rule.apply(
-                                                                                    now,
-                                                                                    named
-                                                                                            .members()))));
-                                }));
+                                node, seen.andThen(read -> change(group, rule, said, read))));
     }
 
     private void change(
-            Simulation group, Optional<NamedMembers> said, Optional<MemberChange> change) {
+            Simulation group,
+            BiFunction<Placement, Members, Optional<MemberChange>> rule,
+            Optional<NamedMembers> said,
+            Optional<Placement> read) {
+        Optional<MemberChange> change =
+                said.flatMap(named -> read.flatMap(now -> rule.apply(now, named.members())));
         if (change.isEmpty()) {
             busy.remove(group);
             return;
         }
         group.count(change.get().getClass().getSimpleName());
+        Optional<EntryId> ifAt = said.map(NamedMembers::at);
         cluster.requests.call(
                 node,
                 group,
-                request ->
-                        new MembershipMessage.ChangeMembers(
-                                request, change.get(), said.map(NamedMembers::at)),
+                request -> new MembershipMessage.ChangeMembers(request, change.get(), ifAt),
                 any -> busy.remove(group));
     }
 

@@ -36,6 +36,8 @@ final class SimHosting {
     private final List<Held> held = new ArrayList<>();
     private final Map<Integer, Set<ReplicaId>> announced = new HashMap<>();
 
+    private final Map<Integer, Roster> founders = new HashMap<>();
+
     /** The partitions that wait for a request. */
     private final Set<Integer> busy = new HashSet<>();
 
@@ -106,10 +108,10 @@ final class SimHosting {
     }
 
     private void step(int p, Row row, Optional<Evidence> evidence) {
+        if (held.get(p) == Held.FOUNDER && RecoveryRules.isOutdated(founders.get(p), row))
+            held.set(p, Held.JOINER);
         switch (cluster.rules.hosting().next(row, name, held.get(p), evidence)) {
-            case NONE -> {
-                if (evidence.isEmpty()) recover(p);
-            }
+            case NONE -> recover(p);
             case CONFIRM -> confirm(p);
             case START_JOINER -> run(p, row, Held.JOINER);
             case START_FOUNDER -> run(p, row, Held.FOUNDER);
@@ -167,8 +169,10 @@ final class SimHosting {
         held.set(p, as);
         replica.joins = as == Held.JOINER;
         replica.placed = placed(row);
-        if (!replica.joins)
-            group.world().configure(Roster.of("g", row.nodes().toArray(String[]::new)));
+        if (!replica.joins) {
+            founders.put(p, Roster.of("g", row.nodes().toArray(String[]::new)));
+            group.world().configure(founders.get(p));
+        }
         group.startReplica(replica);
         SimCourier.start(cluster, p, node);
         group.settle();

@@ -65,14 +65,20 @@ final class SimOutages {
         table.count("zones lost");
     }
 
-    /** The nodes outside a majority of one partition, or some of those. */
+    /**
+     * The nodes outside a majority of one partition, or some of those, with voters of the table.
+     */
     private List<SimNode> some() {
         List<Row> rows = cluster.placement().rows();
         List<String> kept = new ArrayList<>();
         if (!rows.isEmpty()) kept.addAll(rows.get(chance.nextInt(rows.size())).nodes());
-        if (kept.size() > 2) kept.remove(chance.nextInt(kept.size()));
+        List<String> voters =
+                kept.stream().filter(SimPartitions.names(table.voters())::contains).toList();
+        List<String> spare = voters.isEmpty() ? kept : voters;
+        if (kept.size() > 2) kept.remove(spare.get(chance.nextInt(spare.size())));
+        boolean all = chance.nextBoolean();
         return table.nodes().stream()
-                .filter(n -> !kept.contains(n.id.name()) && chance.nextInt(4) > 0)
+                .filter(n -> !kept.contains(n.id.name()) && (all || chance.nextBoolean()))
                 .toList();
     }
 
