@@ -130,8 +130,9 @@ public record Room(Placement table, Map<String, Heap> heaps) {
                         .filter(node -> heaps.containsKey(node) && !row.involves(node))
                         .toList();
         long fitting = others.stream().filter(node -> fits(node, partition)).count();
-        if (row.move().isPresent() || !isKnown(partition) || fitting >= wanted)
+        if (row.move().isPresent() || !isKnown(partition) || fitting >= wanted) {
             return Optional.empty();
+        }
         return others.stream()
                 .filter(node -> !fits(node, partition))
                 .map(node -> new Shortage(node, neededBytes(node, partition), freeBytes(node)))

@@ -61,8 +61,9 @@ class TableVotersTest {
     void theVotersAreOddAndSpreadOverTheZones(
             String claim, String zones, String voters, String down, String drained, String then) {
         Placement table = Tables.of(zones, "r1");
-        for (String node : words(drained))
+        for (String node : words(drained)) {
             table = table.after(new PlacementChange.Drain(node, true));
+        }
 
         assertThat(settle(table, words(voters), words(down), Set.of()))
                 .as(claim)

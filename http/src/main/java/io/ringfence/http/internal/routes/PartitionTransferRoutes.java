@@ -60,10 +60,11 @@ public record PartitionTransferRoutes(HttpSettings settings, HostedGroup<?, ?> g
             throw new Refusal(Problem.rejected(409, why));
         }
         var transfers = new LeaderTransfers(partitions.view(), partitions.calls(), within);
-        if (to.isEmpty())
+        if (to.isEmpty()) {
             return transfers
                     .from(from)
                     .thenApply(all -> response(all, JsonObject.with("from", from)));
+        }
         return transfers
                 .to(to)
                 .thenCombine(
