@@ -136,6 +136,8 @@ class PartitionRecoveryTest {
     }
 
     private void restoreAPartitionWithoutSurvivor() {
+        assertOffline(Exit.OK, current, "recover-group", "--group", name(bystander), "--yes");
+        assertThat(terminal.out()).contains("is now the recovery source");
         assertOffline(Exit.OK, current, "empty-replica", "--group", name(bystander), "--yes");
         recover(Exit.REJECTED, current, "--yes");
         assertThat(terminal.err()).contains("are stale");

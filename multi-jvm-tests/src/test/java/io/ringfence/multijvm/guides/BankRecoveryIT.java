@@ -84,11 +84,14 @@ class BankRecoveryIT {
 
     /** The real one would check whether it has to build the jar. */
     private void installLauncher() throws IOException {
-        Path launcher =
-                Files.writeString(
-                        root.resolve("ringfence"),
-                        "#!/bin/sh\nRINGFENCE_URL=http://127.0.0.1:%d RINGFENCE_TIMEOUT=30s exec java -jar '%s' \"$@\"\n"
-                                .formatted(base + 101, NodeProcess.jar()));
+        String script =
+                """
+                #!/bin/sh
+                export RINGFENCE_URL=http://127.0.0.1:%d RINGFENCE_TIMEOUT=30s
+                exec java -jar '%s' "$@"
+                """
+                        .formatted(base + 101, NodeProcess.jar());
+        Path launcher = Files.writeString(root.resolve("ringfence"), script);
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
     }
 

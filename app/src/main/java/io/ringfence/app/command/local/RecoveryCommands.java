@@ -290,7 +290,7 @@ public final class RecoveryCommands {
         private List<String> done() {
             return List.of(
                     "",
-                    "Replica %s is now the recovery source. On each other node that has its disk, run"
+                    "Replica %s is now the recovery source. On the other nodes with a disk, run"
                             .formatted(state.replica()),
                     "'ringfence empty-replica --group %s'. Then start all nodes: the"
                             .formatted(group()),

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -18,24 +19,19 @@ import java.util.TreeSet;
 record RecoveryReport(RecoveryPlan plan) {
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        plan.choices()
-                .forEach(
-                        (name, choice) -> {
-                            lines.addAll(
-                                    plan.isTable(name)
-                                            ? ofTable(choice)
-                                            : ofPartition(name, choice));
-                            choice.found().forEach(each -> describe(choice, each, lines));
-                        });
+        for (var each : plan.choices().entrySet()) {
+            RecoveryChoice choice = each.getValue();
+            if (plan.isTable(each.getKey())) lines.add(ofTable(choice));
+            else lines.addAll(ofPartition(each.getKey(), choice));
+            choice.found().forEach(replica -> ofReplica(choice, replica).ifPresent(lines::add));
+        }
         return lines.stream().map(Table::plain).toList();
     }
 
-    private static List<String> ofTable(RecoveryChoice choice) {
-        return List.of(
-                choice.majority()
-                        ? "The placement of the partitions keeps its majority."
-                        : "The placement of the partitions is recovered from %s. No writes depend on it."
-                                .formatted(choice.best().orElseThrow().node()));
+    private static String ofTable(RecoveryChoice choice) {
+        if (choice.majority()) return "The placement of the partitions keeps its majority.";
+        return "The placement of the partitions is recovered from %s. No writes depend on it."
+                .formatted(choice.best().orElseThrow().node());
     }
 
     private List<String> ofPartition(String name, RecoveryChoice choice) {
@@ -45,8 +41,8 @@ record RecoveryReport(RecoveryPlan plan) {
                     name
                             + " has NO SURVIVOR, and stays down. Restore it from a backup, and"
                             + " repeat the dry run:",
-                    "    ringfence restore BACKUP/%1$s.backup --group %1$s --replica %2$s --data-dir DIR"
-                            .formatted(name, plan.own().node()));
+                    "    ringfence restore BACKUP/%1$s.backup --group %1$s".formatted(name)
+                            + " --replica %s --data-dir DIR".formatted(plan.own().node()));
         }
         ReplicaFinding best = choice.best().get();
         Instant time = Instant.ofEpochMilli(best.stampMillis()).truncatedTo(ChronoUnit.SECONDS);
@@ -55,27 +51,23 @@ record RecoveryReport(RecoveryPlan plan) {
                         .formatted(name, best.node(), best.last(), time));
     }
 
-    /** Adds a line for a replica that is emptied, or that is damaged. */
-    private static void describe(
-            RecoveryChoice choice, ReplicaFinding replica, List<String> lines) {
+    /** A line for a replica that is emptied, or that is damaged. */
+    private static Optional<String> ofReplica(RecoveryChoice choice, ReplicaFinding replica) {
         boolean emptied = choice.stepOf(replica.node()) == RecoveryChoice.Step.EMPTY;
-        if (!replica.hasEntries() || (!emptied && replica.damage().isEmpty())) return;
-        boolean quarantined = replica.kind() == ReplicaFinding.Kind.QUARANTINED;
-        lines.add(
-                "    The replica on %s ends with %s%s%s%s."
-                        .formatted(
-                                replica.node(),
-                                replica.last(),
-                                emptied ? ", and is emptied" : "",
-                                replica.damage().isEmpty()
-                                        ? ""
-                                        : (quarantined
-                                                        ? ". It is QUARANTINED: "
-                                                        : ". It cannot be used: ")
-                                                + replica.damage(),
-                                quarantined && choice.best().isEmpty()
-                                        ? ". --quarantined accepts it"
-                                        : ""));
+        String damage = damage(replica, choice.best().isEmpty());
+        if (!replica.hasEntries() || (!emptied && damage.isEmpty())) return Optional.empty();
+        String line = "    The replica on " + replica.node() + " ends with " + replica.last();
+        return Optional.of(line + (emptied ? ", and is emptied." : ".") + damage);
+    }
+
+    private static String damage(ReplicaFinding replica, boolean needed) {
+        if (replica.damage().isEmpty()) return "";
+        if (replica.kind() != ReplicaFinding.Kind.QUARANTINED) {
+            return " It cannot be used: " + replica.damage() + ".";
+        }
+        return " It is QUARANTINED: "
+                + replica.damage()
+                + (needed ? ". --quarantined accepts it." : ".");
     }
 
     List<String> next(boolean done) {
@@ -101,12 +93,10 @@ record RecoveryReport(RecoveryPlan plan) {
     JsonNode json(boolean done) {
         ObjectNode json = Json.object().put("replica", plan.own().node()).put("done", done);
         ArrayNode partitions = json.putArray("partitions");
-        plan.choices()
-                .forEach(
-                        (name, choice) -> {
-                            if (!plan.isTable(name))
-                                put(partitions.addObject().put("name", name), choice);
-                        });
+        for (var each : plan.choices().entrySet()) {
+            if (plan.isTable(each.getKey())) continue;
+            put(partitions.addObject().put("name", each.getKey()), each.getValue());
+        }
         lines().forEach(json.putArray("cost")::add);
         next(done).forEach(json.putArray("next")::add);
         return json;
