@@ -40,7 +40,7 @@ import java.util.function.Consumer;
  * outside, and so remembers what crashed processes forget.
  */
 final class Ledger {
-    static final String KEPT = "no voter's replica is deleted";
+    private static final String KEPT = "no voter's replica is deleted";
 
     /** One incarnation of a replica's disk. */
     private record Disk(ReplicaId replica, String nonce) {}

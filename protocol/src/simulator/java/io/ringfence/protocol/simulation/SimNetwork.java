@@ -85,8 +85,9 @@ final class SimNetwork {
     /** Carries a client's request or response to the replica of this group on {@code to}. */
     void carry(SimNode from, SimNode to, Runnable arrival) {
         boolean local = from.id.equals(to.id);
-        if (!local && (world.links().isCut(from.id, to.id) || happens(weather.lostPercent())))
+        if (!local && (world.links().isCut(from.id, to.id) || happens(weather.lostPercent()))) {
             return;
+        }
         long now = turns.time().millis();
         long due = now + (local ? 0 : latencyMillis());
         if (happens(weather.latePercent())) due += lateMillis();

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /** A plain model of the messages in the committed logs of all partitions, and their properties. */
 final class MessageLedger {
-    static final String ONCE = "each message arrives once and in order";
+    private static final String ONCE = "each message arrives once and in order";
 
     /** What follows from the log of one partition. */
     private static final class Book {

@@ -119,8 +119,9 @@ class MutantTest {
         Set<String> switchedOff = new TreeSet<>();
         for (Mutant mutant : Mutant.values()) switchedOff.addAll(rules(mutant.rules().getClass()));
         for (PartitionMutant mutant : PartitionMutant.values()) {
-            if (mutant.safety().getClass().isAnonymousClass())
+            if (mutant.safety().getClass().isAnonymousClass()) {
                 switchedOff.addAll(rules(mutant.safety().getClass()));
+            }
         }
         assertThat(switchedOff).containsAll(rules(SafetyRules.class));
     }

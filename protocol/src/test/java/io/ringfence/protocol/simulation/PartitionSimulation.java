@@ -1,5 +1,6 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.OutboxQueue;
@@ -34,7 +35,7 @@ import java.util.stream.IntStream;
  */
 final class PartitionSimulation {
     static final String DRAIN = "accepted messages drain";
-    static final String CONSISTENT = "the partitions agree on their messages";
+    private static final String CONSISTENT = "the partitions agree on their messages";
     private static final String REST = "a healed cluster comes to rest";
 
     private static final long REST_MILLIS = 180_000;
@@ -79,10 +80,9 @@ final class PartitionSimulation {
             scenarios(groups);
         }
         SortedMap<String, Long> counts = cluster.messages.counts();
-        groups.forEach(
-                group ->
-                        group.end()
-                                .forEach((event, times) -> counts.merge(event, times, Long::sum)));
+        for (Simulation group : groups) {
+            group.end().forEach((event, times) -> counts.merge(event, times, Long::sum));
+        }
         return counts;
     }
 
@@ -154,9 +154,7 @@ final class PartitionSimulation {
         rest();
     }
 
-    /**
-     * An initial node loses its disk, and is cut off once it has the first rows of the table again.
-     */
+    /** An initial node loses its disk, and is cut off once it has the first rows again. */
     private void wipeFirstNode() {
         SimNode n = cluster.nodes().get(0);
         if (!table.disks().mayLose(n, true)) return;
@@ -227,12 +225,9 @@ final class PartitionSimulation {
 
     private List<String> conflicts() {
         int count = cluster.partitions().size();
-        List<String> conflicts =
-                new ArrayList<>(
-                        MessageCut.conflicts(
-                                partitions()
-                                        .mapToObj(p -> MessageCut.of(cluster.effects(p), count))
-                                        .toList()));
+        List<MessageCut> cuts =
+                partitions().mapToObj(p -> MessageCut.of(cluster.effects(p), count)).toList();
+        List<String> conflicts = new ArrayList<>(MessageCut.conflicts(cuts));
         partitions()
                 .filter(p -> !cluster.messages.isDrained(p))
                 .forEach(p -> conflicts.add("partition " + p + " misses a message"));
@@ -243,49 +238,37 @@ final class PartitionSimulation {
     private Optional<String> unrest() {
         Placement placement = cluster.placement();
         Set<String> all = new TreeSet<>(SimPartitions.names(cluster.nodes()));
-        if (!all.equals(new TreeSet<>(placement.hosts())))
+        if (!all.equals(new TreeSet<>(placement.hosts()))) {
             return Optional.of("not all nodes are hosts");
+        }
         if (!table.isHealthy()) return Optional.of("the table is not healthy");
-        return SimDuties.tableChange(
-                        cluster,
-                        table.leader().orElseThrow(),
-                        placement,
-                        table.members().orElseThrow())
-                .map(change -> "the table needs " + change)
-                .or(
-                        () ->
-                                partitions()
-                                        .mapToObj(
-                                                p ->
-                                                        unrest(placement, p)
-                                                                .map(
-                                                                        why ->
-                                                                                "partition "
-                                                                                        + p
-                                                                                        + " "
-                                                                                        + why))
-                                        .flatMap(Optional::stream)
-                                        .findFirst())
-                .or(
-                        () ->
-                                new Planner(placement, all, new TreeSet<>(), (node, p) -> true)
-                                        .next()
-                                        .map(change -> "the planner has " + change));
+        for (int p = 0; p < placement.rows().size(); p++) {
+            Optional<String> why = unrest(placement, p);
+            if (why.isPresent()) return Optional.of("partition " + p + " " + why.get());
+        }
+        SimNode leader = table.leader().orElseThrow();
+        Optional<MemberChange> change =
+                SimDuties.tableChange(cluster, leader, placement, table.members().orElseThrow());
+        if (change.isPresent()) return Optional.of("the table needs " + change.get());
+        Planner planner = new Planner(placement, all, new TreeSet<>(), (node, p) -> true);
+        return planner.next().map(next -> "the planner has " + next);
     }
 
     private Optional<String> unrest(Placement placement, int p) {
         Row row = placement.rows().get(p);
         Simulation group = cluster.partitions().get(p);
         List<String> nodes = row.nodes().stream().sorted().toList();
-        if (row.move().isPresent() || nodes.size() != 3)
+        if (row.move().isPresent() || nodes.size() != 3) {
             return Optional.of("has to move or to grow");
+        }
         if (!group.isHealthy()) return Optional.of("is not healthy");
-        if (!group.members().orElseThrow().all().stream()
-                .map(ReplicaId::name)
-                .toList()
-                .equals(nodes)) return Optional.of("has other members than its row");
-        if (!SimPartitions.names(group.nodes().stream().filter(n -> !n.journal.isEmpty()).toList())
-                .equals(nodes)) return Optional.of("has data on other nodes than its row");
+        List<String> members =
+                group.members().orElseThrow().all().stream().map(ReplicaId::name).toList();
+        if (!members.equals(nodes)) return Optional.of("has other members than its row");
+        List<SimNode> holders = group.nodes().stream().filter(n -> !n.journal.isEmpty()).toList();
+        if (!SimPartitions.names(holders).equals(nodes)) {
+            return Optional.of("has data on other nodes than its row");
+        }
         boolean led = group.leader().orElseThrow().id.name().equals(row.nodes().get(0));
         return led ? Optional.empty() : Optional.of("is not led by its first node");
     }

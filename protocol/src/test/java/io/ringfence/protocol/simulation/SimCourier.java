@@ -24,7 +24,7 @@ import java.util.function.LongFunction;
 
 /** Runs the real {@link Courier} for one epoch of a simulated partition's leader. */
 final class SimCourier implements CourierPort {
-    static final String GAP = "only a recovery leaves a gap";
+    private static final String GAP = "only a recovery leaves a gap";
     private static final long ACCEPTANCE_MILLIS = 1_500;
 
     private final SimPartitions cluster;
@@ -53,9 +53,11 @@ final class SimCourier implements CourierPort {
     static void start(SimPartitions cluster, int partition, SimNode node) {
         Simulation group = cluster.partitions().get(partition);
         SimNode replica = group.beside(node);
-        if (hasApplied(replica))
+        if (hasApplied(replica)) {
             new SimCourier(cluster, partition, node).run(() -> start(cluster, partition, node));
-        else group.at(replica, 5 * group.tickMillis(), () -> start(cluster, partition, node));
+        } else {
+            group.at(replica, 5 * group.tickMillis(), () -> start(cluster, partition, node));
+        }
     }
 
     private static boolean hasApplied(SimNode leader) {
@@ -126,8 +128,9 @@ final class SimCourier implements CourierPort {
                                     request, letter.command(), Optional.empty(), letter.metadata()),
                     result -> {
                         results.put(position, result);
-                        if (results.size() == batch.size())
+                        if (results.size() == batch.size()) {
                             whileActive(then).accept(List.copyOf(results.values()));
+                        }
                     });
         }
         return true;

@@ -108,8 +108,9 @@ final class SimHosting {
     }
 
     private void step(int p, Row row, Optional<Evidence> evidence) {
-        if (held.get(p) == Held.FOUNDER && RecoveryRules.isOutdated(founders.get(p), row))
+        if (held.get(p) == Held.FOUNDER && RecoveryRules.isOutdated(founders.get(p), row)) {
             held.set(p, Held.JOINER);
+        }
         switch (cluster.rules.hosting().next(row, name, held.get(p), evidence)) {
             case NONE -> recover(p);
             case CONFIRM -> confirm(p);

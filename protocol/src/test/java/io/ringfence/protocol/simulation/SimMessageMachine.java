@@ -62,10 +62,12 @@ final class SimMessageMachine implements SimDecisions.Machine {
         Payload payload = ((Content.Command) command.content()).payload();
         SplittableRandom dice = new SplittableRandom(31L * payload.utf8().hashCode() + partition);
         String[] words = payload.utf8().split(" ", -1);
-        if (!words[0].equals("m"))
+        if (!words[0].equals("m")) {
             return start(state, command.id(), command.stampMillis(), dice, format);
-        if (dice.nextInt(20) == 0 && !cluster.corrected)
+        }
+        if (dice.nextInt(20) == 0 && !cluster.corrected) {
             return EncodedDecision.refused(state.toString(), state);
+        }
         int hops = Integer.parseInt(words[3]);
         boolean grows = cluster.traffic != Traffic.NOT_GROWING;
         List<Integer> to =

@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 
 /** Checks what a cluster with partitions still does while some of its nodes are out for good. */
 final class SimOutages {
-    static final String SERVES = "a partition with a majority serves";
-    static final String READY = "a node whose requests would succeed takes traffic";
-    static final String ZONE = "the loss of one of three zones leaves the table a majority";
+    private static final String SERVES = "a partition with a majority serves";
+    private static final String READY = "a node whose requests would succeed takes traffic";
+    private static final String ZONE = "the loss of one of three zones leaves the table a majority";
 
     private final SimPartitions cluster;
     private final Simulation table;
@@ -65,9 +65,7 @@ final class SimOutages {
         table.count("zones lost");
     }
 
-    /**
-     * The nodes outside a majority of one partition, or some of those, with voters of the table.
-     */
+    /** Some or all nodes outside a majority of one partition. The table often loses its own. */
     private List<SimNode> some() {
         List<Row> rows = cluster.placement().rows();
         List<String> kept = new ArrayList<>();
@@ -142,8 +140,9 @@ final class SimOutages {
 
     private void requireReadiness(List<SimNode> outside) {
         for (SimNode n : others(outside)) {
-            if (cluster.nodes().contains(n))
+            if (cluster.nodes().contains(n)) {
                 cluster.require(READY + ", " + n, limitMillis(), () -> isReady(n) || !isUseful(n));
+            }
         }
     }
 

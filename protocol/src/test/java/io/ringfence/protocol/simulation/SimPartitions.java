@@ -94,8 +94,9 @@ final class SimPartitions {
         table.world().ledger().decisions().use(machine);
         table.observeStarts(n -> hosting.put(n, SimHosting.start(this, n)));
         int replicas = Math.min(3, size.initial());
-        for (int p = 0; p < size.partitions(); p++)
+        for (int p = 0; p < size.partitions(); p++) {
             add(p, replicas, settings.withJoiners(all - replicas));
+        }
     }
 
     private void add(int p, int replicas, SimSettings settings) {
@@ -146,8 +147,9 @@ final class SimPartitions {
         Set<String> up = new TreeSet<>();
         for (SimNode other : table.nodes()) {
             boolean heard = !table.world().links().isCut(other.id, n.id);
-            if (heard && table.runs(other) && table.process(other).isMember())
+            if (heard && table.runs(other) && table.process(other).isMember()) {
                 up.add(other.id.name());
+            }
         }
         return up;
     }
@@ -181,8 +183,9 @@ final class SimPartitions {
 
     /** Lets time pass until the condition holds. The property is violated if it never does. */
     void require(String property, long limitMillis, BooleanSupplier condition) {
-        if (!table.await(limitMillis, condition))
+        if (!table.await(limitMillis, condition)) {
             throw new PropertyViolation(property, "not within " + limitMillis + " ms:" + summary());
+        }
     }
 
     String summary() {

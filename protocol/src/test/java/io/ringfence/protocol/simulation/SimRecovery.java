@@ -39,8 +39,9 @@ final class SimRecovery {
         SimNode survivor = row.remove(chance.nextInt(row.size()));
         table.crash(survivor);
         table.pass(chance.nextInt(BEHIND_MILLIS_MAX));
-        if (row.isEmpty() || !cluster.groups().stream().allMatch(group -> survives(group, row)))
+        if (row.isEmpty() || !cluster.groups().stream().allMatch(group -> survives(group, row))) {
             return;
+        }
         cluster.groups().forEach(SimDisaster::stopAll);
         for (SimNode n : row) {
             table.erase(n);
@@ -88,9 +89,11 @@ final class SimRecovery {
 
     private void continueFrom(Simulation group, SimNode n, RecoveryChoice choice) {
         group.count(group == table ? "tables recovered" : "partitions recovered");
-        if (group == table)
+        if (group == table) {
             write(n, RecoveryRules.continueTable("g", n.state, choice, nonce(n), 0));
-        else group.world().makeRecoverySource(n);
+        } else {
+            group.world().makeRecoverySource(n);
+        }
     }
 
     private static String nonce(SimNode n) {
