@@ -44,14 +44,9 @@ public final class DeliveryRun {
     }
 
     /** Changes an outbox of this group, and decides the command in the same entry. */
-    CompletionStage<Outcome<Payload>> acknowledge(Acknowledgement what, Optional<Payload> command) {
-        return acknowledge(requester, what, command);
-    }
-
-    /** The same for any group. */
     public CompletionStage<Outcome<Payload>> acknowledge(
-            Requester<?, ?> group, Acknowledgement what, Optional<Payload> command) {
-        return group.requestRaw(
+            Acknowledgement what, Optional<Payload> command) {
+        return requester.requestRaw(
                 ClientRequest.Kind.ACKNOWLEDGE, EffectsCodec.encode(what, command), timeout);
     }
 

@@ -166,8 +166,9 @@ public final class LeaderTaskRunner implements Registration {
             }
             // The task may have interrupted itself.
             Thread.interrupted();
-            if (epoch.isActive())
+            if (epoch.isActive()) {
                 TimeUnit.MILLISECONDS.sleep(Backoff.DEFAULT.millisAfter(failures));
+            }
         }
     }
 

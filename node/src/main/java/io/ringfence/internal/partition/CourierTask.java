@@ -121,9 +121,8 @@ record CourierTask(
 
         @Override
         public void acknowledge(
-                int at, Acknowledgement what, Optional<Payload> command, Consumer<Result> then) {
-            Requester<?, ?> group = at == partition ? replica.requester() : receivers.apply(at);
-            run.then(run.acknowledge(group, what, command), done -> then.accept(result(done)));
+                Acknowledgement what, Optional<Payload> command, Consumer<Result> then) {
+            run.then(run.acknowledge(what, command), done -> then.accept(result(done)));
         }
 
         @Override

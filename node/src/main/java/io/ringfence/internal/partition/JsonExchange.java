@@ -117,7 +117,9 @@ final class JsonExchange {
         // Its caller has given up.
         if (request == null) return;
         int whole = part.getInt();
-        request.parts().write(part.array(), part.position(), part.remaining());
+        byte[] bytes = new byte[part.remaining()];
+        part.get(bytes);
+        request.parts().writeBytes(bytes);
         if (request.parts().size() == whole) {
             request.response().complete(JSON.readTree(request.parts().toByteArray()));
         }

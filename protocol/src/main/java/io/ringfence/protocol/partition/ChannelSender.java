@@ -148,8 +148,9 @@ final class ChannelSender {
                     sending = false;
                     // The local replica may have applied more in the meantime.
                     if (!confirmed || channel.continuesAt(receipt, port.committed())) return;
-                    if (!stopped)
+                    if (!stopped) {
                         port.stopped(channel.to(), channel.gap(receipt, port.committed()));
+                    }
                     stopped = true;
                     checksDone = check;
                 });
@@ -164,7 +165,7 @@ final class ChannelSender {
         } else {
             sending = true;
             Acknowledgement level = new Acknowledgement(outbox, receipt, true);
-            port.acknowledge(channel.from(), level, Optional.empty(), result -> probeAgain());
+            port.acknowledge(level, Optional.empty(), result -> probeAgain());
         }
     }
 
@@ -182,7 +183,6 @@ final class ChannelSender {
         acknowledging = true;
         unacknowledged = 0;
         port.acknowledge(
-                channel.from(),
                 due.get(),
                 Optional.empty(),
                 result -> {

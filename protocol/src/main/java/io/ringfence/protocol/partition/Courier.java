@@ -28,7 +28,7 @@ public final class Courier {
         this.partition = partition;
         this.epoch = epoch;
         this.port = port;
-        this.parked = new ParkedMessages(partition, port);
+        this.parked = new ParkedMessages(port);
     }
 
     /**

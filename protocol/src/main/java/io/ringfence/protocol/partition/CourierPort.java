@@ -33,9 +33,8 @@ public interface CourierPort {
     /** Submits the messages in order. Returns false, and sends nothing, while a backup runs. */
     boolean send(int to, List<Channel.Letter> batch, Consumer<List<Result>> then);
 
-    /** Changes an outbox of that partition, and decides the command in the same entry. */
-    void acknowledge(
-            int partition, Acknowledgement what, Optional<Payload> command, Consumer<Result> then);
+    /** Changes an outbox of this partition, and decides the command in the same entry. */
+    void acknowledge(Acknowledgement what, Optional<Payload> command, Consumer<Result> then);
 
     /** Finds out by a linearizable read whether the courier's epoch still lasts. */
     void confirmEpoch(Consumer<Boolean> then);

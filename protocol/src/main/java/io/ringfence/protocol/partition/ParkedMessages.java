@@ -20,15 +20,13 @@ import java.util.Optional;
 final class ParkedMessages {
     private static final Backoff BETWEEN_PASSES = new Backoff(1_000, 32_000);
 
-    private final int partition;
     private final CourierPort port;
     private EventId tried = EventId.ZERO;
     private long nextMillis;
     private int passes;
     private boolean busy;
 
-    ParkedMessages(int partition, CourierPort port) {
-        this.partition = partition;
+    ParkedMessages(CourierPort port) {
         this.port = port;
     }
 
@@ -57,7 +55,6 @@ final class ParkedMessages {
     private void attempt(Acknowledgement.Kind kind, OutboxEvent message) {
         busy = true;
         port.acknowledge(
-                partition,
                 Acknowledgement.of(kind, Envelope.PARKED, message.id()),
                 Optional.of(message.event()),
                 result -> {
@@ -73,7 +70,7 @@ final class ParkedMessages {
     private void parkAgain(OutboxEvent message, String error) {
         Acknowledgement dead =
                 Acknowledgement.dead(Envelope.PARKED, message.id(), Sent.cause(error));
-        port.acknowledge(partition, dead, Optional.empty(), this::onResult);
+        port.acknowledge(dead, Optional.empty(), this::onResult);
     }
 
     private void onResult(Result result) {

@@ -28,6 +28,7 @@ final class SimCourier implements CourierPort {
     private static final long ACCEPTANCE_MILLIS = 1_500;
 
     private final SimPartitions cluster;
+    private final int partition;
     private final Simulation group;
     private final SimNode node;
     private final SimNode replica;
@@ -42,6 +43,7 @@ final class SimCourier implements CourierPort {
 
     private SimCourier(SimPartitions cluster, int partition, SimNode node) {
         this.cluster = cluster;
+        this.partition = partition;
         this.group = cluster.partitions().get(partition);
         this.node = node;
         this.replica = group.beside(node);
@@ -138,7 +140,7 @@ final class SimCourier implements CourierPort {
 
     @Override
     public void acknowledge(
-            int partition, Acknowledgement what, Optional<Payload> command, Consumer<Result> then) {
+            Acknowledgement what, Optional<Payload> command, Consumer<Result> then) {
         call(
                 partition,
                 request -> new MachineMessage.Acknowledge(request, what, command),

@@ -134,6 +134,7 @@ record RecoveryPlan(NodeFindings own, Map<String, RecoveryChoice> choices) {
         }
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
     private static StartupException refusal(String format, Object... arguments) {
         return new StartupException(format.formatted(arguments));
     }
