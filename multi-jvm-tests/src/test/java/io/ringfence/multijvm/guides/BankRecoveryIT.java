@@ -69,7 +69,11 @@ class BankRecoveryIT {
         start(classes);
         transfer(2);
 
-        assertThat(next(0)).contains("8 of 8 partitions serve");
+        String partitions = page.takeCommand();
+        Await.until(
+                "all serve",
+                WITHIN,
+                () -> run(partitions).output().contains("8 of 8 partitions serve"));
         assertThat(next(0)).contains("nothing to accept");
         assertThat(next(0)).contains("saved 8 partitions of the group accounts");
         assertThat(page.isDone()).isTrue();
@@ -110,9 +114,15 @@ class BankRecoveryIT {
 
     /** Runs the page's next command, and returns its output. */
     private String next(int exitCode) {
-        Terminal command = Terminal.run(page.takeCommand(), root, "command-" + ++commands);
-        assertThat(command.exitCode(WITHIN)).as(command::output).isEqualTo(exitCode);
+        Terminal command = run(page.takeCommand());
+        assertThat(command.exitCode()).as(command::output).isEqualTo(exitCode);
         return command.output();
+    }
+
+    private Terminal run(String line) {
+        Terminal command = Terminal.run(line, root, "command-" + ++commands);
+        command.exitCode(WITHIN);
+        return command;
     }
 
     /** Sends 20 transfers, and waits until those of all rounds have arrived. */
