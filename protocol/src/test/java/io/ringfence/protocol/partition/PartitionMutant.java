@@ -10,7 +10,7 @@ public enum PartitionMutant {
     /** The product as it is. */
     NONE,
     /** A message gets its receipt before its entry is committed. */
-    RESPONSE_BEFORE_COMMIT,
+    UNCOMMITTED_RESPONSE,
     /** A sender compares its position with the receiver's only when it has a message. */
     GAPS_NOT_PROBED,
     /** A decision on a message waits for its receivers, like that on a client's command. */

@@ -77,7 +77,7 @@ class PartitionSimulationTest {
     /** The search starts with the seed that found the mutant last. */
     @ParameterizedTest
     @CsvSource({
-        "RESPONSE_BEFORE_COMMIT, 3, only a recovery leaves a gap",
+        "UNCOMMITTED_RESPONSE, 3, only a recovery leaves a gap",
         "GAPS_NOT_PROBED, 2, the partitions agree on their messages",
         "REPLIES_THROTTLED, 1, accepted messages drain",
         "FULL_FOR_MESSAGES, 1, accepted messages drain",
@@ -105,7 +105,7 @@ class PartitionSimulationTest {
     private static SimChance draws(PartitionMutant mutant, long seed) {
         return switch (mutant) {
             case NONE -> with(seed);
-            case RESPONSE_BEFORE_COMMIT -> with(seed, "calm start", "usurper");
+            case UNCOMMITTED_RESPONSE -> with(seed, "calm start", "usurper");
             case GAPS_NOT_PROBED -> with(seed, "late recovery");
             case REPLIES_THROTTLED -> with(seed, "calm start");
             case FULL_FOR_MESSAGES -> with(seed, "full of messages");

@@ -64,7 +64,7 @@ final class SimRequests {
             group.world().clients().await(number, result -> respond(n, result));
             Message message = request.apply(number);
             group.world().atLeader(n, message);
-            if (cluster.rules == PartitionMutant.RESPONSE_BEFORE_COMMIT && group != cluster.table) {
+            if (cluster.rules == PartitionMutant.UNCOMMITTED_RESPONSE && group != cluster.table) {
                 respondEarly(n, number);
             }
         }
