@@ -19,7 +19,8 @@ class LeaderCheckTest {
                     transactions | {"then":[{"put":"a&b"}]} | registry?limit=1&prefix=a%26b
                     transactions | {"if":[{"key":"a"}]} | registry?limit=1&prefix=a
                     transactions | {"then":[ | registry?limit=1&prefix=
-                    leader/transfer | {"to":"r2"} | members
+                    leader/transfer | {"to":"r2"} | members?probe=true
+                    members | {"add":["r4"]} | members
                     """)
     void theCheckReadsWhatTheWriterMayRead(String path, String body, String check) {
         HttpRequest write =
