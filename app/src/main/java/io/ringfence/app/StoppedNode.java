@@ -369,6 +369,26 @@ public final class StoppedNode implements AutoCloseable {
                 .tell(new Local.RestoreBackup(nonce, header.founding(), header.snapshot()));
     }
 
+    /** The state of the replica that the operator named. */
+    public ReplicaState state() {
+        return state(id.group());
+    }
+
+    /** Like {@link #flaw(String)}, for the replica that the operator named. */
+    public Optional<String> flaw() {
+        return flaw(id.group());
+    }
+
+    /** Like {@link #foundAnew(String, boolean)}, for the replica that the operator named. */
+    public void foundAnew(boolean quarantined) {
+        foundAnew(id.group(), quarantined);
+    }
+
+    /** Like {@link #restore}, without progress. */
+    public void restorePartition(BackupHeader saved, DataInputStream in) throws IOException {
+        restore(saved, in, bytes -> {});
+    }
+
     @Override
     public void close() {
         unload();
