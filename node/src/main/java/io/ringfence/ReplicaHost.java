@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.internal.config.ConfigLists;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.Rosters;
@@ -33,7 +34,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -72,6 +76,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     private static final Config ALONE = ConfigFactory.parseString("ringfence.actor-system = alone");
 
+    private static final Duration VERDICT_WAIT = Duration.ofMinutes(1);
+
     private final Group<?, C, R> first;
 
     /** For a group with partitions, its placement table. */
@@ -89,6 +95,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     private final Thread runner;
     private final ShutdownSequence shutdown;
     private volatile ActorSystem<?> system;
+    private volatile List<CompletionStage<Optional<String>>> verdicts = List.of();
 
     /**
      * @param server creates the program of the standalone server; empty for an application
@@ -170,7 +177,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
      * @param directory the data directory, which belongs to this replica only; created if it is
      *     missing
      * @param overrides settings that take precedence over {@code application.conf}
-     * @throws StartupException when the directory or the database cannot be used; says why
+     * @throws StartupException when the directory or the database cannot be used, or this release
+     *     cannot read the types that the group has stored; says why
      * @throws com.typesafe.config.ConfigException when a setting is missing or wrong
      * @throws IllegalArgumentException when a setting is invalid, or the replica is not a voter, or
      *     a new group of one replica has types whose values cannot be stored. A new group of
@@ -213,7 +221,26 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
             throw e;
         }
         host.runner.start();
+        try {
+            host.requireAccepted();
+        } catch (StartupException | InterruptedException e) {
+            host.close();
+            throw e;
+        }
         return host;
+    }
+
+    /** A replica that takes longer to read its journal is refused later, and stops this node. */
+    private void requireAccepted() throws InterruptedException {
+        Deadline end = Deadline.after(VERDICT_WAIT);
+        CompletionStage<Optional<String>> ended =
+                system.getWhenTerminated().thenApply(done -> Optional.empty());
+        for (CompletionStage<Optional<String>> each : verdicts) {
+            BlockingQueue<Optional<String>> verdict = new ArrayBlockingQueue<>(1);
+            each.acceptEither(ended, verdict::add);
+            Optional<String> refusal = verdict.poll(end.left().toNanos(), TimeUnit.NANOSECONDS);
+            if (refusal != null && refusal.isPresent()) throw new StartupException(refusal.get());
+        }
     }
 
     /**
@@ -423,6 +450,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         metrics.ifPresent(Ringfence.get(next)::metrics);
         Ringfence.get(next).observations(observations);
         all.forEach(each -> each.start(next));
+        verdicts = Ringfence.get(next).verdicts();
     }
 
     private boolean isClosing() {

@@ -10,7 +10,9 @@ import io.ringfence.api.internal.FactoryId;
 import io.ringfence.internal.NodeGroups;
 import io.ringfence.internal.partition.NodePartitions;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
@@ -71,6 +73,10 @@ public final class Ringfence implements Extension {
      */
     public <S, C, R> GroupHandle<C, R> init(Group<S, C, R> group) {
         return nodeGroups.init(group);
+    }
+
+    List<CompletionStage<Optional<String>>> verdicts() {
+        return nodeGroups.verdicts();
     }
 
     <C, R> NodePartitions<C, R> partitions(

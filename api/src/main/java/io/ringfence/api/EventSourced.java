@@ -2,6 +2,7 @@ package io.ringfence.api;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -98,13 +99,18 @@ public interface EventSourced<S, C, E, R> {
     }
 
     /**
-     * The highest event version that this release supports, at least 1. Raise it in a release that
-     * adds events, and make {@code decide} check {@link Context#version} before it persists them.
-     * Otherwise replicas of the previous release halt at the first new event, until they are
-     * upgraded.
+     * The highest state machine version that this release supports, at least 1. Raise it for a
+     * change of meaning that must start only when all nodes are upgraded, and make {@code decide}
+     * check {@link Context#version}. New kinds and fields in the default JSON need no version, but
+     * those in a codec of your own do.
      */
     default int version() {
         return 1;
+    }
+
+    /** See {@link StateMachine#retired}. */
+    default Set<String> retired() {
+        return Set.of();
     }
 
     /** The JSON of the three default codecs. Override it to add Jackson modules. */

@@ -3,6 +3,7 @@ package io.ringfence.api;
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -49,6 +50,16 @@ public interface StateMachine<S, C, R> {
      */
     default int version() {
         return 1;
+    }
+
+    /**
+     * The kinds, fields and constants that earlier releases had, and that no stored data contains
+     * any more, such as {@code "Event.Closed"} or {@code "Order.note"}. A release that lacks any
+     * other name of the group's JSON is refused at its start, and the refusal gives the name. See
+     * "Retiring a name" in {@code docs/use/releases.md}.
+     */
+    default Set<String> retired() {
+        return Set.of();
     }
 
     /**

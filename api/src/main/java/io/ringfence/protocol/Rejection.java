@@ -10,6 +10,15 @@ public sealed interface Rejection {
         return false;
     }
 
+    /**
+     * Whether this is an {@link Overloaded} for a request that uses a kind, a field or a constant
+     * which not all nodes can read yet. The request succeeds once the nodes in the reason are
+     * upgraded.
+     */
+    default boolean awaitsUpgrade() {
+        return false;
+    }
+
     /** No leader is serving. Retry later. */
     record NotServing(String reason) implements Rejection {}
 
@@ -22,6 +31,10 @@ public sealed interface Rejection {
      */
     record Overloaded(long retryAfterMillis, String reason, boolean full) implements Rejection {
         private static final long FULL_RETRY_MILLIS = 1_000;
+        private static final long UPGRADE_RETRY_MILLIS = 250;
+
+        /** A part of the reason, so that it passes through the nodes of earlier builds. */
+        private static final String UPGRADE = "waiting for an upgrade: ";
 
         /** Too many requests are pending. */
         public Overloaded(long retryAfterMillis) {
@@ -31,6 +44,16 @@ public sealed interface Rejection {
         /** The group is full. The reason names the limit, its figures and the remedy. */
         public static Overloaded ofFull(String reason) {
             return new Overloaded(FULL_RETRY_MILLIS, reason, true);
+        }
+
+        /** See {@link #awaitsUpgrade}. */
+        public static Overloaded ofUpgrade(String reason) {
+            return new Overloaded(UPGRADE_RETRY_MILLIS, UPGRADE + reason, false);
+        }
+
+        @Override
+        public boolean awaitsUpgrade() {
+            return reason.startsWith(UPGRADE);
         }
     }
 

@@ -156,6 +156,15 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                 "duplicate",
                 sameDispatcher);
         context.watch(replica);
+        ActorRef<GroupActorMessage> self = context.getSelf();
+        shared.decisions()
+                .types()
+                .refusal()
+                .thenAccept(
+                        why ->
+                                self.tell(
+                                        new GroupActorMessage.BootstrapRejected(
+                                                shared.group() + ": " + why)));
         subscribe(context);
     }
 
@@ -306,6 +315,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
             CoordinatedShutdown.Reason reason, String cause) {
         if (stopped) return this;
         stopped = true;
+        shared.decisions().types().stopped();
         boolean keepsRunning = shared.isPartition() || hosted.ended(shared.group(), reason);
         // A removed replica has not failed, so it is not reported if its node is about to stop.
         if (keepsRunning || reason instanceof Poisoned) {

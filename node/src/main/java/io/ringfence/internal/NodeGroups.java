@@ -22,6 +22,7 @@ import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.GroupValidator;
+import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.MemoryBudget;
 import io.ringfence.internal.config.MemoryBudget.SizeSetting;
 import io.ringfence.internal.config.NodeHeap;
@@ -29,6 +30,7 @@ import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.HostedGroups;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -67,9 +69,11 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.partition.Placement;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +101,7 @@ public final class NodeGroups {
     private final Settings settings;
     private final ReachabilityState reachability;
     private final Map<String, Started<?, ?>> started = new HashMap<>();
+    private final List<CompletionStage<Optional<String>>> verdicts = new ArrayList<>();
     private final MeterFactory meterFactory = new MeterFactory();
     private ObservationRegistry observations = ObservationRegistry.NOOP;
     private final HostedGroups hosted;
@@ -152,13 +157,20 @@ public final class NodeGroups {
                             + " is Partitioned: call Group.withPartitions, and start it with a"
                             + " ReplicaHost");
         }
-        return local(group);
+        return local(group, () -> types(group));
     }
 
-    private <S, C, R> LocalGroupHandle<C, R> local(Group<S, C, R> group) {
+    private <S, C, R> LocalGroupHandle<C, R> local(
+            Group<S, C, R> group, Supplier<GroupTypes> types) {
         Started<?, ?> before = started.get(group.name());
         if (before != null) return existingHandle(before, group);
-        GroupContext shared = createContext(roster(group), group.machine(), Optional.empty());
+        GroupContext shared =
+                createContext(roster(group), group.machine(), types.get(), Optional.empty());
+        verdicts.add(
+                shared.decisions()
+                        .types()
+                        .verdict()
+                        .thenApply(why -> why.map(text -> group.name() + ": " + text)));
         hosted.started(group.name());
         LocalGroupHandle<C, R> handle = start(group, shared);
         reachability.addGroup(
@@ -168,6 +180,22 @@ public final class NodeGroups {
                 () -> isServed(shared));
         started.put(group.name(), new Started<>(group, handle));
         return handle;
+    }
+
+    /** Akka would drop the messages that carry a larger shape. */
+    private GroupTypes types(Group<?, ?, ?> group) {
+        Config config = system.settings().config();
+        GroupTypes types = GroupTypes.of(group.machine(), GroupTypes.isManual(config));
+        long needed = (long) types.program(false).shape().sizeBytes() + GuestConfig.ENVELOPE_BYTES;
+        if (needed <= config.getBytes(GuestConfig.FRAME)) return types;
+        throw new IllegalArgumentException(
+                "the description of the types of the group %s needs %d bytes: raise %s on every member"
+                        .formatted(group.name(), needed, GuestConfig.FRAME));
+    }
+
+    /** For each group: why this release is refused, once its replica has read its journal. */
+    public synchronized List<CompletionStage<Optional<String>>> verdicts() {
+        return List.copyOf(verdicts);
     }
 
     /** The group that stores where the partitions of that group are. */
@@ -186,7 +214,8 @@ public final class NodeGroups {
                 settings.replica(),
                 system.settings().config());
         TypeProblems.log(group);
-        var table = local(tableOf(group));
+        GroupTypes types = types(group);
+        var table = local(tableOf(group), types::forTable);
         NodePartitions<C, R> partitions =
                 new NodePartitions<>(
                         new PartitionHost<>(
@@ -195,7 +224,7 @@ public final class NodeGroups {
                                 group.partitions(),
                                 group.voters(),
                                 table.running(),
-                                new PartitionStarter(),
+                                new PartitionStarter(types),
                                 () -> data.current().map(DataOwnership.Held::ownership),
                                 meterFactory.with(
                                         "replica",
@@ -220,12 +249,23 @@ public final class NodeGroups {
         /** Each run of a replica needs actors with other paths. */
         private int runs;
 
+        private final GroupTypes types;
+
+        PartitionStarter(GroupTypes types) {
+            this.types = types;
+        }
+
         @Override
         public <C, R> RunningReplica<C, R> start(
-                StateMachine<?, C, R> machine, Roster roster, Supplier<Set<ReplicaId>> peers) {
+                StateMachine<?, C, R> machine,
+                Roster roster,
+                Supplier<Set<ReplicaId>> peers,
+                Supplier<GroupRelease> activated) {
             GroupContext shared;
             synchronized (NodeGroups.this) {
-                shared = createContext(roster, machine, Optional.of(peers));
+                shared =
+                        createContext(
+                                roster, machine, types.forPartition(activated), Optional.of(peers));
             }
             hosted.partitionStarted();
             LocalGroupHandle<C, R> handle =
@@ -272,6 +312,7 @@ public final class NodeGroups {
     private GroupContext createContext(
             Roster roster,
             StateMachine<?, ?, ?> machine,
+            GroupTypes types,
             Optional<Supplier<Set<ReplicaId>>> peers) {
         MeterFactory own = meterFactory.with("replica", settings.replica().name());
         if (started.isEmpty()) {
@@ -292,7 +333,8 @@ public final class NodeGroups {
                         machine,
                         effects(meters, machine, timeMillis),
                         new Traces(observations, roster.group()),
-                        system.settings().config().getBoolean("ringfence.inspector"));
+                        system.settings().config().getBoolean("ringfence.inspector"),
+                        types);
         return new GroupContext(
                 roster, settings, timers, published, metrics, decisions, budget, false, peers);
     }

@@ -53,23 +53,26 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
                     EventCodec.FORMAT_2,
                     EventCodec.FORMAT_3,
                     EventCodec.FORMAT_4,
-                    EventCodec.FORMAT_6 ->
+                    EventCodec.FORMAT_6,
+                    EventCodec.FORMAT_7 ->
                     EventCodec.decode(manifest, bytes);
             case MessageCodec.FORMAT,
                     MessageCodec.FORMAT_2,
                     MessageCodec.FORMAT_3,
                     MessageCodec.FORMAT_4,
-                    MessageCodec.FORMAT_6 ->
+                    MessageCodec.FORMAT_6,
+                    MessageCodec.FORMAT_7 ->
                     MessageCodec.decode(manifest, bytes);
             case StateCodec.FORMAT,
                     StateCodec.FORMAT_2,
                     StateCodec.FORMAT_3,
                     StateCodec.FORMAT_4,
                     StateCodec.FORMAT_5,
-                    StateCodec.FORMAT_6 ->
+                    StateCodec.FORMAT_6,
+                    StateCodec.FORMAT_7 ->
                     StateCodec.decode(manifest, bytes);
             default -> {
-                String known = "this version reads E1 to E6, M1 to M6 and S1 to S6 only";
+                String known = "this version reads E1 to E7, M1 to M7 and S1 to S7 only";
                 throw new CorruptRecord(manifest, known);
             }
         };

@@ -23,6 +23,7 @@ import io.ringfence.protocol.effects.Sent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -289,6 +290,11 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     @Override
     public int version() {
         return definition.version();
+    }
+
+    @Override
+    public Set<String> retired() {
+        return definition.retired();
     }
 
     @Override

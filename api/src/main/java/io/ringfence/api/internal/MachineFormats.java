@@ -4,12 +4,12 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.JsonCodec;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.JsonCommands;
-import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.types.TypeShape;
 
 /** Finds out which data formats the codecs of a state machine have: see {@link DataFormat}. */
 public final class MachineFormats {
     /** The newest data format that this build knows, for every kind of state machine. */
-    public static final int HIGHEST = SteadyTime.FORMAT;
+    public static final int HIGHEST = TypeShape.FORMAT;
 
     private MachineFormats() {}
 
@@ -24,7 +24,7 @@ public final class MachineFormats {
     }
 
     /** Null for a user's own codec. */
-    static <C, R> JsonCommands<C, R> json(Codec<C, R> codec) {
+    public static <C, R> JsonCommands<C, R> json(Codec<C, R> codec) {
         if (codec instanceof JsonCodec<C, R> plain) {
             return JsonCommands.of(plain.commands(), plain.replies());
         }

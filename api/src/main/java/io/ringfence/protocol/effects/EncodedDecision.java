@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param after the state after all its events
  * @param decoded the events, which spare the local replica their decoding
  * @param commandType the name that the entry records for the inspector; may be empty
+ * @param awaitsUpgrade whether the refusal holds only until other nodes are upgraded
  */
 public record EncodedDecision<S>(
         List<Payload> events,
@@ -18,7 +19,8 @@ public record EncodedDecision<S>(
         S after,
         List<?> decoded,
         EntryEffects effects,
-        String commandType) {
+        String commandType,
+        boolean awaitsUpgrade) {
     public EncodedDecision(
             List<Payload> events,
             Payload reply,
@@ -26,11 +28,25 @@ public record EncodedDecision<S>(
             S after,
             List<?> decoded,
             EntryEffects effects) {
-        this(events, reply, refusal, after, decoded, effects, "");
+        this(events, reply, refusal, after, decoded, effects, "", false);
     }
 
     public EncodedDecision<S> withCommandType(String type) {
-        return new EncodedDecision<>(events, reply, refusal, after, decoded, effects, type);
+        return new EncodedDecision<>(
+                events, reply, refusal, after, decoded, effects, type, awaitsUpgrade);
+    }
+
+    /** A rejection that no entry records, because a retry succeeds after the upgrade. */
+    public static <S> EncodedDecision<S> awaitingUpgrade(String why, S state) {
+        return new EncodedDecision<>(
+                List.of(),
+                Payload.EMPTY,
+                Optional.of(why),
+                state,
+                List.of(),
+                EntryEffects.NONE,
+                "",
+                true);
     }
 
     /** A rejection, which leaves the state unchanged. */

@@ -31,6 +31,11 @@ public record ScheduledTimer(String key, long atMillis, int failures)
         return new ScheduledTimer(key, nowMillis + pause, failures + 1);
     }
 
+    /** Like {@link #postponed}, but by 4 s at most, so that it fires soon after the upgrade. */
+    public ScheduledTimer awaitingUpgrade(long nowMillis) {
+        return new ScheduledTimer(key, atMillis, Math.min(failures, 2)).postponed(nowMillis);
+    }
+
     /** What the timer counts towards the limit of its group. */
     public long sizeBytes() {
         return OVERHEAD_BYTES + 2L * key.length();

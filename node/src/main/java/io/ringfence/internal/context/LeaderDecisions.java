@@ -20,6 +20,7 @@ import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Sessions;
+import io.ringfence.protocol.types.TypeReaders;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,8 +40,7 @@ public final class LeaderDecisions {
     /** The state of the local replica after an entry. */
     public record AppliedState(EntryId at, Object state) {}
 
-    private final int version;
-    private final int format;
+    private final GroupTypes types;
     private final Traces traces;
     private final boolean inspected;
     private final MutationGuard guard;
@@ -57,7 +57,8 @@ public final class LeaderDecisions {
             StateMachine<?, ?, ?> machine,
             GroupEffects effects,
             Traces traces,
-            boolean inspected) {
+            boolean inspected,
+            GroupTypes types) {
         this.traces = traces;
         this.inspected = inspected;
         this.guard =
@@ -66,13 +67,12 @@ public final class LeaderDecisions {
                         : new MutationGuard(true, false);
         this.effects = effects;
         this.hasTimers = machine instanceof EventSourcedMachine<?, ?, ?, ?> m && m.hasTimers();
-        this.version = machine.version();
-        this.format = MachineFormats.HIGHEST;
+        this.types = types;
         this.errors = new MachineErrors(group);
         this.fixedState =
                 machine instanceof EventSourcedMachine
                         ? Optional.empty()
-                        : Optional.of(new CommandDecoder(machine));
+                        : Optional.of(new CommandDecoder(machine, types.limits(TypeReaders.NONE)));
     }
 
     private LeaderDecisions() {
@@ -81,8 +81,7 @@ public final class LeaderDecisions {
         this.guard = new MutationGuard(true, false);
         this.effects = GroupEffects.none();
         this.hasTimers = false;
-        this.version = 0;
-        this.format = 0;
+        this.types = GroupTypes.none();
         this.errors = new MachineErrors("");
         this.fixedState = Optional.of(SpeculativeState.COMMANDS);
     }
@@ -106,7 +105,21 @@ public final class LeaderDecisions {
             GroupEffects effects,
             Traces traces,
             boolean inspected) {
-        return new LeaderDecisions(group, machine, effects, traces, inspected);
+        return of(group, machine, effects, traces, inspected, GroupTypes.of(machine, false));
+    }
+
+    public static LeaderDecisions of(
+            String group,
+            StateMachine<?, ?, ?> machine,
+            GroupEffects effects,
+            Traces traces,
+            boolean inspected,
+            GroupTypes types) {
+        return new LeaderDecisions(group, machine, effects, traces, inspected, types);
+    }
+
+    public GroupTypes types() {
+        return types;
     }
 
     public Traces traces() {
@@ -134,7 +147,7 @@ public final class LeaderDecisions {
 
     /** The highest data format that the replica reports to its leader. */
     public int format() {
-        return format;
+        return types.program(false).format();
     }
 
     /** Whether the state machine overrides {@code onTimer}, or an outbox has a handler here. */
@@ -148,7 +161,7 @@ public final class LeaderDecisions {
 
     /** The state machine version of this release. */
     public int version() {
-        return version;
+        return types.program(false).version();
     }
 
     /** Where the leader and the replica on this node log the errors of the state machine. */
@@ -213,7 +226,10 @@ public final class LeaderDecisions {
         /** One for each data format. */
         private final List<Codec<?, ?>> codecs;
 
-        CommandDecoder(StateMachine<?, ?, ?> machine) {
+        private final TypeLimits limits;
+
+        CommandDecoder(StateMachine<?, ?, ?> machine, TypeLimits limits) {
+            this.limits = limits;
             Codec<?, ?> codec = machine.codec();
             this.machine = machine;
             this.codecs =
@@ -231,12 +247,24 @@ public final class LeaderDecisions {
                 Object read =
                         codecs.get(Math.min(format, DataFormat.CURRENT))
                                 .decodeCommand(c.payload().toByteArray());
-                return new Prepared(command.attachDecoded(read), this);
+                return new Prepared(command.attachDecoded(read), this, limits.ofCommand(read));
             } catch (Throwable e) {
+                Optional<String> early =
+                        MachineFormats.isJson(machine.codec())
+                                ? limits.ofUndecodable(e)
+                                : Optional.empty();
+                if (early.isPresent()) return new Prepared(command, this, early);
                 errors.logIfUnexpected("decoding a command", e);
                 Content refused = Content.Decided.refused(ExceptionText.unreadable(e), c.session());
                 return new Prepared(Entry.of(command.id(), command.stampMillis(), refused), this);
             }
+        }
+
+        @Override
+        public SpeculativeState readBy(TypeReaders readers) {
+            return readers.equals(limits.readers())
+                    ? this
+                    : new CommandDecoder(machine, types.limits(readers));
         }
 
         @Override

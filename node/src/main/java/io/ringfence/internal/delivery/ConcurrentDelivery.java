@@ -210,6 +210,12 @@ final class ConcurrentDelivery<E, C> {
         } else if (rejection instanceof Rejection.Overloaded overloaded && overloaded.full()) {
             // No fault of the event, so it uses up no attempt.
             pause(delivery, Duration.ofMillis(overloaded.retryAfterMillis()));
+        } else if (rejection instanceof Rejection.Overloaded early && early.awaitsUpgrade()) {
+            effects.failed(
+                    outbox.name(),
+                    Math.max(1, delivery.failures),
+                    "event " + delivery.id() + ": " + early.reason());
+            pause(delivery, Duration.ofMillis(early.retryAfterMillis()));
         } else {
             pause(delivery, Duration.ofMillis(Backoff.DEFAULT.firstMillis()));
         }

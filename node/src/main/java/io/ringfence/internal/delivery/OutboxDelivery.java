@@ -283,6 +283,13 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                                 + o.rejection().reason();
                 pause(why, null, () -> !isWaiting(upTo));
             } else {
+                if (outcome instanceof Outcome.Rejected<Payload> o
+                        && o.rejection().awaitsUpgrade()) {
+                    effects.failed(
+                            outbox.name(),
+                            ++failures,
+                            "event " + upTo + ": " + o.rejection().reason());
+                }
                 TimeUnit.MILLISECONDS.sleep(Backoff.DEFAULT.firstMillis());
             }
         }

@@ -164,6 +164,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                                         rules.on(input, new MembershipMessage.LeaderResigned(by))
                                                 .state())
                         .orElse(input);
+        newGroupRelease().ifPresent(release -> state = rules.on(state, release).state());
         this.successor = new Successor(state);
         this.membership =
                 context.messageAdapter(ClusterEvent.CurrentClusterState.class, Membership::new);
@@ -440,7 +441,14 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return flushOrStop();
     }
 
+    /** Present if this leader's partition has to learn what its group has activated. */
+    private Optional<Local.GroupRelease> newGroupRelease() {
+        Optional<Local.GroupRelease> now = shared.decisions().types().groupRelease();
+        return now.equals(state.groupRelease()) ? Optional.empty() : now;
+    }
+
     private Behavior<LeaderMessage> onWake() {
+        newGroupRelease().ifPresent(this::decide);
         Behavior<LeaderMessage> next = decide(shared.timers().tick());
         ticks.afterTick(requests.isEmpty() && !drain.started() && rules.isIdle(state));
         long nowMillis = state.clock().nowMillis();

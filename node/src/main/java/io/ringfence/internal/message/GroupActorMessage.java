@@ -32,7 +32,7 @@ public interface GroupActorMessage {
     /** This node's replica is a voter, but was started as read-only. */
     record ReadOnlyReplicaIsVoter(String cause) implements GroupActorMessage {}
 
-    /** This node's state machine cannot start the group, or does not fit its partitions. */
+    /** This node's state machine cannot start the group, or does not fit its data. */
     record BootstrapRejected(String cause) implements GroupActorMessage {}
 
     /** The member was downed or removed, or, if {@code exited}, its process has exited. */

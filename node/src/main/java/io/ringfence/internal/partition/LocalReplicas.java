@@ -18,6 +18,7 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.partition.HostingRules;
 import io.ringfence.protocol.partition.HostingRules.Evidence;
 import io.ringfence.protocol.partition.HostingRules.Held;
@@ -76,6 +77,7 @@ final class LocalReplicas<C, R> {
     private final Map<Integer, Row> announced = new HashMap<>();
     private Optional<Deadline> scanAt = Optional.of(Deadline.after(Duration.ZERO));
     private boolean scanned;
+    private volatile GroupRelease activated;
 
     LocalReplicas(
             PartitionHost<C, R> host,
@@ -108,7 +110,8 @@ final class LocalReplicas<C, R> {
         return tasks.add(registering);
     }
 
-    void reconcile(Placement placement) {
+    void reconcile(Placement placement, GroupRelease release) {
+        activated = release;
         if (scanAt.filter(Deadline::isOver).isPresent()) scan();
         for (int p = 0; p < held.length; p++) {
             Row row = placement.rows().get(p);
@@ -204,7 +207,8 @@ final class LocalReplicas<C, R> {
                         .start(
                                 host.machine().in(new Partition(p, held.length)),
                                 roster,
-                                () -> peers(p));
+                                () -> peers(p),
+                                () -> activated);
         held[p] = as;
         running.put(p, replica);
         forwarders.get(p).to(replica.actor());

@@ -17,6 +17,7 @@ import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.MemberChange;
+import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
@@ -26,6 +27,7 @@ import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.ReadinessRules;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +62,7 @@ public final class NodePartitions<C, R> {
     private final LocalReplicas<C, R> replicas;
     private final LeaderDuties duties;
     private final PartitionCalls calls;
+    private final String release;
     private Deadline reportAt = Deadline.after(Duration.ZERO);
     private List<Object> reported = List.of();
     private String lastFailure = "";
@@ -72,6 +75,8 @@ public final class NodePartitions<C, R> {
                         work -> DaemonThreads.named("ringfence-partitions-" + host.group(), work));
         Adapter.toClassic(host.system()).registerOnTermination(thread::shutdownNow);
         this.host = host;
+        Program own = host.table().shared().decisions().types().program(false);
+        this.release = own.version() + " " + own.format() + " " + own.shape().id();
         this.router =
                 new PartitionRouter<>(
                         host.system(),
@@ -147,9 +152,22 @@ public final class NodePartitions<C, R> {
                             new PlacementChange.Resume(placement.pause()), TableClient.TIMEOUT));
         }
         reports.follow(placement.nodes().keySet());
-        replicas.reconcile(placement);
+        replicas.reconcile(placement, table.activated(behind(placement)));
         report();
         duties.perform(view(), replicas.running());
+    }
+
+    /** The nodes that are down, or run another release than this one. */
+    private List<String> behind(Placement placement) {
+        Map<String, NodeReport> all = reports.all();
+        return placement.nodes().keySet().stream()
+                .filter(node -> !node.equals(host.here()))
+                .filter(
+                        node ->
+                                !presence.up().contains(node)
+                                        || !all.containsKey(node)
+                                        || !release.equals(all.get(node).release()))
+                .toList();
     }
 
     /** Roles are reported at once, and figures that change with each write once a second. */
@@ -177,7 +195,8 @@ public final class NodePartitions<C, R> {
                         quietAt,
                         all,
                         measured.unmeasuredBytes(),
-                        true),
+                        true,
+                        release),
                 urgent);
         reported = roles;
         reportAt = Deadline.after(REPORT);

@@ -19,6 +19,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.log.MemberHistory;
+import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,7 +47,10 @@ public record RunningReplica<C, R>(
          * @param peers the replicas that the placement table names now
          */
         <C, R> RunningReplica<C, R> start(
-                StateMachine<?, C, R> machine, Roster roster, Supplier<Set<ReplicaId>> peers);
+                StateMachine<?, C, R> machine,
+                Roster roster,
+                Supplier<Set<ReplicaId>> peers,
+                Supplier<GroupRelease> activated);
 
         /** Completes when all actors have stopped, and the replica's metrics are removed. */
         CompletionStage<?> stop(RunningReplica<?, ?> replica);

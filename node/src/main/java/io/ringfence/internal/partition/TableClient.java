@@ -5,9 +5,12 @@ import io.ringfence.api.Outcome;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -68,6 +71,14 @@ final class TableClient {
                 .replica()
                 .filter(view -> !view.state().commitIndex().isBefore(changedAt))
                 .isPresent();
+    }
+
+    /** What this node's replica has applied; nothing before it has read its journal. */
+    GroupRelease activated(List<String> behind) {
+        PublishedState.View view = replica.shared().published().replica().orElse(null);
+        Log log = view == null ? Log.EMPTY : view.state().log();
+        Index at = view == null ? Index.ZERO : view.applied().index();
+        return new GroupRelease(log.version(at), log.format(at), log.shape(at), behind);
     }
 
     /** A linearizable read. */

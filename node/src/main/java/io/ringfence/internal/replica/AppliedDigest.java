@@ -83,6 +83,7 @@ final class AppliedDigest {
             if (raised.format() > 0) {
                 hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(raised.format()).flip());
                 hash.update((byte) (raised.reorders() ? 1 : 0));
+                if (!raised.shape().isEmpty()) add(Payload.utf8(raised.shape().text()));
             }
         }
         value = hash.digest();

@@ -168,6 +168,16 @@ final class Applier<S, C, R> {
                         + " on: "
                         + why.getMessage();
         halted = Optional.of(reason);
+        // The replica stops instead, so that a rollout ends at its first node.
+        if (why.undecoded()
+                .filter(
+                        what ->
+                                machine.types()
+                                        .refusesUnreadable(
+                                                "entry " + at + " is in the log, and " + what))
+                .isPresent()) {
+            return;
+        }
         replica.tell(new ReplicaMessage.Tell(new MachineMessage.Halted(at, reason)));
     }
 
@@ -295,9 +305,12 @@ final class Applier<S, C, R> {
                 reply.entry(), machine.outcome(reply), LeaderMetrics.isFencedToken(reply.result()));
     }
 
-    /** The response to a snapshot request names the marker entry; the snapshot follows later. */
+    /** The response to an operator names the entry. The snapshot of a marker follows later. */
     private static Optional<LeaderMessage.Result> markerResult(Entry entry) {
-        if (!(entry.content() instanceof Content.SnapshotMarker)) return Optional.empty();
+        boolean requested =
+                entry.content() instanceof Content.SnapshotMarker
+                        || entry.content() instanceof Content.VersionRaised;
+        if (!requested) return Optional.empty();
         Outcome<Payload> outcome = new Outcome.Done<>(Payload.EMPTY, entry.id());
         return Optional.of(new LeaderMessage.Result(entry.id(), outcome, false));
     }

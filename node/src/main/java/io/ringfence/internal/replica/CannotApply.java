@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica;
 
 import io.ringfence.api.internal.FailureText;
+import java.util.Optional;
 
 /**
  * This replica cannot apply an entry that other replicas may apply. It halts before the entry,
@@ -12,6 +13,12 @@ final class CannotApply extends RuntimeException {
 
     private CannotApply(String message) {
         super(message);
+    }
+
+    /** What could not be decoded, and why; empty for any other failure. */
+    Optional<String> undecoded() {
+        return Optional.ofNullable(getCause())
+                .map(e -> "it cannot be decoded (" + FailureText.part(e) + ")");
     }
 
     /** Whether another JVM, with another stack, heap or class path, might not have thrown it. */
@@ -48,14 +55,18 @@ final class CannotApply extends RuntimeException {
     /** {@code what} is "a command" or "an event". */
     static CannotApply unreadable(String what, Throwable thrown) {
         if (dependsOnJvm(thrown)) return ofJvm("decoding " + what, thrown);
-        return new CannotApply(
-                what
-                        + " cannot be decoded ("
-                        + FailureText.part(thrown)
-                        + "). Either "
-                        + LATER
-                        + ", or the codec cannot read what it wrote. Start the release that the"
-                        + " leader ran; if this node runs it already, correct the codec");
+        CannotApply failure =
+                new CannotApply(
+                        what
+                                + " cannot be decoded ("
+                                + FailureText.part(thrown)
+                                + "). Either "
+                                + LATER
+                                + ", or the codec cannot read what it wrote. Start the release that"
+                                + " the leader ran; if this node runs it already, correct the"
+                                + " codec");
+        failure.initCause(thrown);
+        return failure;
     }
 
     /** The leader applied the event, or it would not be in the log. */

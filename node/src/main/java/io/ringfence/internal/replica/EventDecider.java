@@ -3,6 +3,7 @@ package io.ringfence.internal.replica;
 import io.ringfence.api.Context;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.api.internal.values.ValueText;
@@ -10,6 +11,7 @@ import io.ringfence.internal.context.DeclaredGrowth;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.MachineErrors;
+import io.ringfence.internal.context.TypeLimits;
 import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
@@ -21,6 +23,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.EffectsLimits;
+import io.ringfence.protocol.types.TypeReaders;
 import java.security.SecureRandom;
 import java.util.Optional;
 
@@ -32,6 +35,7 @@ import java.util.Optional;
  * @param bytesMax the maximum total size of one command's events, effects and reply
  * @param stepsMillis the sum of all clock steps before the entries that it decides
  * @param origin drawn by each leader, so even a copy of all disks gives its new events other keys
+ * @param types what the other nodes can read
  */
 record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine,
@@ -39,7 +43,8 @@ record EventDecider<S, C>(
         ReplicaMetrics metrics,
         LeaderDecisions decisions,
         long stepsMillis,
-        long origin)
+        long origin,
+        TypeLimits types)
         implements DecidingState.Decider<S> {
     private static final SecureRandom ORIGINS = new SecureRandom();
 
@@ -49,7 +54,14 @@ record EventDecider<S, C>(
             ReplicaMetrics metrics,
             LeaderDecisions decisions,
             long stepsMillis) {
-        this(machine, bytesMax, metrics, decisions, stepsMillis, ORIGINS.nextLong() | 1);
+        this(
+                machine,
+                bytesMax,
+                metrics,
+                decisions,
+                stepsMillis,
+                ORIGINS.nextLong() | 1,
+                decisions.types().limits(TypeReaders.NONE));
     }
 
     @Override
@@ -60,6 +72,11 @@ record EventDecider<S, C>(
         try {
             decoded = inFormat.codec().decodeCommand(payload.toByteArray());
         } catch (Throwable e) {
+            Optional<String> early =
+                    MachineFormats.isJson(inFormat.codec())
+                            ? types.ofUndecodable(e)
+                            : Optional.empty();
+            if (early.isPresent()) return EncodedDecision.awaitingUpgrade(early.get(), state);
             errors().logIfUnexpected("decoding a command", e);
             return EncodedDecision.refused(ExceptionText.unreadable(e), state);
         }
@@ -148,7 +165,35 @@ record EventDecider<S, C>(
 
     @Override
     public EventDecider<S, C> afterSteps(long sumMillis) {
-        return new EventDecider<>(machine, bytesMax, metrics, decisions, sumMillis, origin);
+        return new EventDecider<>(machine, bytesMax, metrics, decisions, sumMillis, origin, types);
+    }
+
+    @Override
+    public EventDecider<S, C> readBy(TypeReaders readers) {
+        if (readers.equals(types.readers())) return this;
+        return new EventDecider<>(
+                machine,
+                bytesMax,
+                metrics,
+                decisions,
+                stepsMillis,
+                origin,
+                decisions.types().limits(readers));
+    }
+
+    @Override
+    public Optional<String> unreadable(EncodedDecision<S> decision, int format) {
+        if (types.readers().shapes().isEmpty()) return Optional.empty();
+        try {
+            return types.of(decision, machine.in(format));
+        } catch (Throwable e) {
+            errors().log("checking the types of a decision", e);
+            return Optional.of(
+                    "its types cannot be checked ("
+                            + FailureText.withClass(e)
+                            + "): "
+                            + types.readers().remedy());
+        }
     }
 
     @Override

@@ -12,8 +12,10 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
+import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.metrics.ReplicaMetrics;
@@ -146,7 +148,7 @@ public final class Machine<S, C, R> {
 
     /** What a snapshot at the last applied entry contains. */
     SnapshotContent<S> content() {
-        return new SnapshotContent<>(state, sessions, effects, snapshots(format), version);
+        return new SnapshotContent<>(state, sessions, effects, snapshots(format), version, types());
     }
 
     /**
@@ -173,9 +175,16 @@ public final class Machine<S, C, R> {
     private void checkKnown(int version, int format) {
         int known = MachineFormats.HIGHEST;
         if (format > known) throw CannotApply.ofFormat(format, known);
-        if (version > stateMachine.version()) {
-            throw CannotApply.ofVersion(version, stateMachine.version());
-        }
+        if (version > knownVersion()) throw CannotApply.ofVersion(version, knownVersion());
+    }
+
+    /** A placement table has the version of the application. */
+    private int knownVersion() {
+        return Math.max(stateMachine.version(), decisions.version());
+    }
+
+    GroupTypes types() {
+        return decisions.types();
     }
 
     /** The codec of snapshots in that data format. Thread-safe. */
@@ -455,11 +464,39 @@ public final class Machine<S, C, R> {
 
     /** Runs a query with a custom handler; empty if the handler has no result yet. */
     Optional<Outcome<Payload>> answer(Payload query, BiFunction<S, C, Optional<R>> handler) {
+        C decoded;
         try {
-            C decoded = codec().decodeCommand(query.toByteArray());
-            return handler.apply(state, decoded).map(result -> replies.answer(result, applied));
+            decoded = codec().decodeCommand(query.toByteArray());
+        } catch (Throwable e) {
+            return Optional.of(
+                    TypeGate.unknownName(e)
+                            .filter(name -> MachineFormats.isJson(codec()))
+                            .map(
+                                    name ->
+                                            awaitingUpgrade(
+                                                    "the release that got the query does not know "
+                                                            + name
+                                                            + ": ringfence status names the nodes"
+                                                            + " to upgrade"))
+                            .orElseGet(
+                                    () ->
+                                            new Outcome.Rejected<>(
+                                                    rejection("answering a query", e))));
+        }
+        try {
+            return handler.apply(state, decoded).map(this::answer);
         } catch (Throwable e) {
             return Optional.of(new Outcome.Rejected<>(rejection("answering a query", e)));
         }
+    }
+
+    private Outcome<Payload> answer(R result) {
+        return types().unreadableReply(result)
+                .map(Machine::awaitingUpgrade)
+                .orElseGet(() -> replies.answer(result, applied));
+    }
+
+    private static Outcome<Payload> awaitingUpgrade(String why) {
+        return new Outcome.Rejected<>(Rejection.Overloaded.ofUpgrade(why));
     }
 }

@@ -171,8 +171,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private static ReplicaRules rules(GroupContext shared, boolean reader) {
         Follower.Times times = shared.settings().times();
         SnapshotSettings snapshotSettings = shared.settings().snapshots();
-        Program program =
-                new Program(reader, shared.decisions().version(), shared.decisions().format());
+        Program program = shared.decisions().types().program(reader);
         return ReplicaRules.of(shared.roster(), times, snapshotSettings, program);
     }
 
@@ -306,10 +305,16 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                             long endedMillis = shared.timers().nowMillis();
                             reports.wrote(endedMillis - begunMillis);
                             clock = clock.after(decision.events(), endedMillis);
+                            if (isRefused(after)) return;
                             decision.actions().forEach(action -> perform(after, action, leader));
                             publish(after);
                             inbox.open();
                         });
+    }
+
+    /** The inbox of a refused release stays closed until the group's actor stops the replica. */
+    private boolean isRefused(ReplicaState state) {
+        return !shared.decisions().types().follow(state.log().shape());
     }
 
     private void beginWrite(ReplicaDecision decision) {
@@ -452,6 +457,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         retention.onRecovered();
         volatileState = VolatileState.NONE;
         written = state;
+        if (isRefused(state)) return;
         applier.reset();
         ReplicaDecision decision = rules.on(state, volatileState, new Local.Recovered());
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));

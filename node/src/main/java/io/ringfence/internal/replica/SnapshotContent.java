@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica;
 
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.persistence.snapshot.SnapshotRecords;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.Sessions;
@@ -10,10 +11,26 @@ import io.ringfence.protocol.session.Sessions;
  * entries that are applied later do not change them.
  *
  * @param version the active state machine version at that entry
+ * @param types those that the snapshot may contain
  */
 record SnapshotContent<S>(
-        S state, Sessions sessions, PendingEffects effects, SnapshotCodec<S> codec, int version) {
+        S state,
+        Sessions sessions,
+        PendingEffects effects,
+        SnapshotCodec<S> codec,
+        int version,
+        GroupTypes types) {
+    SnapshotContent(
+            S state,
+            Sessions sessions,
+            PendingEffects effects,
+            SnapshotCodec<S> codec,
+            int version) {
+        this(state, sessions, effects, codec, version, GroupTypes.none());
+    }
+
     SnapshotRecords records() {
+        types.requireReadable(codec, state);
         return new SnapshotRecords(sessions, effects, codec.encode(state, version));
     }
 }

@@ -130,10 +130,15 @@ final class Snapshots {
     /**
      * A received snapshot replaces the replica's own snapshots and log, so it is decoded first. One
      * of a later version is not decoded: the replica stores it, and its state machine halts.
+     * Neither is one with a shape for which this release is refused.
      */
     private void check(ReplicaState state, Snapshot snapshot) {
         LogPosition at = snapshot.position();
-        boolean later = at.version() > machine.version() || at.format() > MachineFormats.HIGHEST;
+        int version = Math.max(machine.version(), shared.decisions().version());
+        boolean later =
+                at.version() > version
+                        || at.format() > MachineFormats.HIGHEST
+                        || !shared.decisions().types().reads(at.shape());
         if (later || state.snapshots().ids().contains(snapshot.id())) {
             chunks.check(snapshot);
             return;

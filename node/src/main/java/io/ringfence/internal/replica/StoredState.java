@@ -87,6 +87,7 @@ public final class StoredState {
 
     private static long size(Content content) {
         if (content instanceof Content.Command command) return command.payload().size();
+        if (content instanceof Content.VersionRaised raised) return raised.shape().sizeBytes();
         if (!(content instanceof Content.Decided decided)) return 0;
         return decided.reply().size()
                 + decided.effects().sizeBytes()

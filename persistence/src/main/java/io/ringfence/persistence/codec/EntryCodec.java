@@ -147,11 +147,13 @@ public final class EntryCodec {
         }
         if (content instanceof Content.VersionRaised c) {
             if (c.format() == 0) return record.setVersionRaised(machineVersion(c.version()));
-            return record.setFormatRaised(
+            Proto.FormatRaised.Builder raised =
                     Proto.FormatRaised.newBuilder()
                             .setVersion(machineVersion(c.version()))
                             .setFormat(dataFormat(c.format()))
-                            .setReorders(c.reorders()));
+                            .setReorders(c.reorders());
+            ShapeCodec.record(c.shape()).ifPresent(raised::setShape);
+            return record.setFormatRaised(raised);
         }
         throw new AssertionError("no codec for " + content);
     }
@@ -236,7 +238,8 @@ public final class EntryCodec {
                 yield new Content.VersionRaised(
                         machineVersion(true, f.getVersion()),
                         dataFormat(true, f.getFormat()),
-                        f.getReorders());
+                        f.getReorders(),
+                        ShapeCodec.shape(f.getShape()));
             }
             case CONTENT_NOT_SET ->
                     throw new IllegalArgumentException(

@@ -25,6 +25,7 @@ public final class EventCodec {
     public static final String FORMAT_3 = "E3";
     public static final String FORMAT_4 = "E4";
     public static final String FORMAT_6 = "E6";
+    public static final String FORMAT_7 = "E7";
 
     /** Journals store these names, so they must not change when a type is renamed. */
     private static final Map<Class<? extends Event>, String> MANIFESTS =

@@ -8,14 +8,15 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.Optional;
 
 /**
  * The version in a record's manifest: 2 if the record contains members, 3 for a state machine
- * version, 4 for a data format, 6 for a sum of clock steps, and otherwise 1. A build rejects
- * unknown versions. Otherwise an older build would skip those fields, and then count the bootstrap
- * voters, apply commands with the wrong state machine version, misread the data, or end leases
- * early. Entries need no version, because unknown content is rejected.
+ * version, 4 for a data format, 6 for a sum of clock steps, 7 for a format with shapes, and
+ * otherwise 1. A build rejects unknown versions. Otherwise an older build would skip those fields,
+ * and then count the bootstrap voters, apply commands with the wrong state machine version, misread
+ * the data, or end leases early. Entries need no version, because unknown content is rejected.
  */
 public final class FormatVersion {
     private static final int FIRST = 1;
@@ -27,6 +28,7 @@ public final class FormatVersion {
     static final int OF_CHECKPOINTS = 5;
 
     private static final int OF_STEPS = 6;
+    private static final int OF_SHAPES = 7;
 
     private FormatVersion() {}
 
@@ -66,6 +68,7 @@ public final class FormatVersion {
     }
 
     private static int of(LogPosition position) {
+        if (position.format() >= TypeShape.FORMAT) return OF_SHAPES;
         if (position.stepsMillis() > 0) return OF_STEPS;
         if (position.format() > 0) return OF_DATA_FORMAT;
         return position.version() > 0

@@ -26,6 +26,7 @@ public final class MessageCodec {
     public static final String FORMAT_3 = "M3";
     public static final String FORMAT_4 = "M4";
     public static final String FORMAT_6 = "M6";
+    public static final String FORMAT_7 = "M7";
 
     /** Other versions rely on these names, so they must not change when a type is renamed. */
     private static final Map<Class<? extends Message>, String> MANIFESTS =

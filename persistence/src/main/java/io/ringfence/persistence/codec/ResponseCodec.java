@@ -64,6 +64,7 @@ final class ResponseCodec {
                 record.getFoundAcceptedBuilder().setVersion(machineVersion(m.version()));
             }
             if (m.format() > 0) record.getFoundAcceptedBuilder().setFormat(dataFormat(m.format()));
+            ShapeCodec.record(m.shape()).ifPresent(record.getFoundAcceptedBuilder()::setShape);
         } else {
             setLogResponse(record, response);
         }
@@ -82,7 +83,10 @@ final class ResponseCodec {
                     .setStream(m.stream().value())
                     .setLast(proto(m.last()))
                     .setCommitIndex(m.commitIndex().value())
-                    .setReader(m.program().reader());
+                    .setReader(m.program().reader())
+                    .setManual(m.program().manual());
+            ShapeCodec.record(m.program().shape())
+                    .ifPresent(record.getStreamOpenedBuilder()::setShape);
             int version = m.program().version();
             if (version > 0) record.getStreamOpenedBuilder().setVersion(machineVersion(version));
             int format = m.program().format();
@@ -289,7 +293,8 @@ final class ResponseCodec {
                     leader,
                     group(p.hasGroup(), p.getGroup()),
                     machineVersion(p.hasVersion(), p.getVersion()),
-                    dataFormat(p.hasFormat(), p.getFormat()));
+                    dataFormat(p.hasFormat(), p.getFormat()),
+                    ShapeCodec.shape(p.getShape()));
         }
 
         Response logFetched(Proto.LogFetched p) {
@@ -321,7 +326,9 @@ final class ResponseCodec {
                     new Program(
                             p.getReader(),
                             machineVersion(p.hasVersion(), p.getVersion()),
-                            dataFormat(p.hasFormat(), p.getFormat())));
+                            dataFormat(p.hasFormat(), p.getFormat()),
+                            ShapeCodec.shape(p.getShape()),
+                            p.getManual()));
         }
 
         Response streamUnknown(Proto.StreamUnknown p) {

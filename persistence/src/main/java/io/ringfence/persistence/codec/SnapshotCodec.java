@@ -34,6 +34,7 @@ final class SnapshotCodec {
         if (position.version() > 0) record.setVersion(machineVersion(position.version()));
         if (position.format() > 0) record.setFormat(dataFormat(position.format()));
         if (position.stepsMillis() > 0) record.getStepsBuilder().setMillis(position.stepsMillis());
+        ShapeCodec.record(position.shape()).ifPresent(record::setShape);
         for (Readmission each : position.readmissions()) record.addReadmissions(record(each));
         position.members().ifPresent(named -> record.setMembers(MembersCodec.record(named)));
         for (Gap gap : position.gaps()) {
@@ -53,7 +54,8 @@ final class SnapshotCodec {
                 machineVersion(p.hasVersion(), p.getVersion()),
                 p.getGapsList().stream().map(SnapshotCodec::gap).toList(),
                 dataFormat(p.hasFormat(), p.getFormat()),
-                p.hasSteps() ? stepsMillis(p.getSteps()) : 0);
+                p.hasSteps() ? stepsMillis(p.getSteps()) : 0,
+                ShapeCodec.shape(p.getShape()));
     }
 
     private static long stepsMillis(Proto.ClockStep p) {

@@ -37,6 +37,7 @@ public final class StateCodec {
     public static final String FORMAT_5 = "S5";
 
     public static final String FORMAT_6 = "S6";
+    public static final String FORMAT_7 = "S7";
 
     private static final String CHECKPOINT = FORMAT_5 + ":Checkpoint";
 

@@ -158,7 +158,8 @@ final class LeaderCommands {
                         new Content.Command(m.payload(), m.session(), metadata));
         SpeculativeState.Prepared prepared =
                 r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
-        Optional<Rejection> full = growth.rejection(step, m, prepared);
+        Optional<Rejection> full = prepared.awaitedUpgrade().map(Rejection.Overloaded::ofUpgrade);
+        if (full.isEmpty()) full = growth.rejection(step, m, prepared);
         if (full.isEmpty()) full = backPressure(step, prepared);
         if (full.isPresent()) {
             step.act(new LeaderAction.Reject(m.request(), full.get()));
@@ -188,7 +189,7 @@ final class LeaderCommands {
                         + message.version()
                         + ", and the receiver still uses version "
                         + log.version()
-                        + ": upgrade the receiver's nodes");
+                        + ", until it learns of the activation");
     }
 
     private Optional<Rejection> backPressure(LeaderStep step, SpeculativeState.Prepared prepared) {
@@ -228,7 +229,7 @@ final class LeaderCommands {
         if (result instanceof Acknowledged.Accepted accepted) {
             accept(step, m, accepted.prepared());
         } else {
-            reject(step, m, new Rejection.Failed(((Acknowledged.Rejected) result).why()));
+            reject(step, m, ((Acknowledged.Rejected) result).why());
         }
     }
 

@@ -22,28 +22,36 @@ final class LeaderEntries {
         this.snapshots = snapshots;
     }
 
-    /** Activates the highest state machine version and data format that all members support. */
+    /** Activates what all members support, unless that is left to an operator. */
     void raiseVersion(LeaderStep step) {
-        raiseVersion(step, LeaderVersions.wantedFormat(step));
+        if (!LeaderVersions.awaitsOperator(step)) activate(step);
+        LeaderTypes.updateReaders(step);
+    }
+
+    /** Returns the entry that activates what all members support; empty if that is active. */
+    Optional<EntryId> activate(LeaderStep step) {
+        return raiseVersion(step, LeaderVersions.wantedFormat(step));
     }
 
     /** False while some member has not reported the data format of timers and outboxes. */
     boolean activateEffects(LeaderStep step) {
         if (!LeaderVersions.allKnow(step, EntryEffects.FORMAT)) return false;
+        if (LeaderVersions.awaitsOperator(step)) return false;
         raiseVersion(step, EntryEffects.FORMAT);
         return step.replication().log().format() >= EntryEffects.FORMAT;
     }
 
-    private void raiseVersion(LeaderStep step, int formatMax) {
+    private Optional<EntryId> raiseVersion(LeaderStep step, int formatMax) {
         Optional<Content.VersionRaised> raised = LeaderVersions.next(step, snapshots, formatMax);
-        if (raised.isEmpty()) return;
+        if (raised.isEmpty()) return Optional.empty();
         Log before = step.replication().log();
         boolean first = before.version() == 0 && before.lastId().index().isAfter(Index.of(1));
-        append(step, raised.get());
+        EntryId id = append(step, raised.get());
         // A command that could not be decoded before the first version was activated has failed. A
         // later release might decode it, so force a snapshot, after which its replicas start.
         if (first) append(step, new Content.SnapshotMarker());
         step.appended();
+        return Optional.of(id);
     }
 
     EntryId append(LeaderStep step, Content content) {

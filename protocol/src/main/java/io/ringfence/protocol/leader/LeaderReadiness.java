@@ -95,6 +95,7 @@ final class LeaderReadiness {
     }
 
     private static void serve(LeaderStep step) {
+        LeaderTypes.updateReaders(step);
         step.become(step.state().in(LeaderPhase.SERVING));
         step.publish(
                 new ServingState.Serving(step.state().term()), step.state().retryState().reset());

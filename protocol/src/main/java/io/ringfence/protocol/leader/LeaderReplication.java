@@ -16,6 +16,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.MembershipMessage.ChangeMembers;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response.Appended;
 import io.ringfence.protocol.message.Response.Mismatch;
 import io.ringfence.protocol.message.Response.Refused;
@@ -190,13 +191,14 @@ final class LeaderReplication {
         readiness.onHalted(step);
         if (!step.state().phase().replicates()) return;
         reads.confirm(step);
-        boolean changed = history.onReport(step, m.from(), m.report());
+        Report report = m.report().shapedBy(step.replication().log());
+        boolean changed = history.onReport(step, m.from(), report);
         if (!step.state().phase().replicates()) return;
         if (changed) snapshots.onHeld(step);
         if (m.from().isVoter()) {
-            m.report().snapshot().ifPresent(s -> snapshots.onReported(step, m.from().replica(), s));
+            report.snapshot().ifPresent(s -> snapshots.onReported(step, m.from().replica(), s));
         }
-        comparisons.onReport(step, m.from().replica(), m.report());
+        comparisons.onReport(step, m.from().replica(), report);
         if (!sound && quorum.isSound(step, m.from().replica())) openToRecovering(step);
         replicateTo(step, m.from().replica());
         LeaderAppends.fillDistant(step);

@@ -8,8 +8,10 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.log.SpeculativeState;
+import io.ringfence.protocol.message.Local.Activate;
 import io.ringfence.protocol.message.Local.CloseSession;
 import io.ringfence.protocol.message.Local.EndLease;
+import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.message.Local.Hold;
 import io.ringfence.protocol.message.Local.LeaseRead;
 import io.ringfence.protocol.message.Local.LocalReplicaFailed;
@@ -56,6 +58,7 @@ public final class LeaderRules {
     private final LeaderReplication replication;
     private final LeaderAdmission admission;
     private final LeaderCommands commands;
+    private final LeaderActivation activation;
     private final LeaderClock clock;
     private final LeaderReads reads;
     private final LeaderLease lease;
@@ -92,6 +95,7 @@ public final class LeaderRules {
                 new LeaderReplication(rules, reads, snapshots, readiness, members, entries);
         this.admission = new LeaderAdmission(rules, snapshots, entries, members);
         this.commands = new LeaderCommands(rules, admission, entries);
+        this.activation = new LeaderActivation(admission, entries, reads);
         this.recovery = new LeaderRecovery(rules, replication);
         this.election = new LeaderElection(rules, recovery);
         this.failures = new LeaderFailures(election, recovery, replication);
@@ -185,6 +189,8 @@ public final class LeaderRules {
         else if (message instanceof OpenSession m) admission.onOpenSession(step, m);
         else if (message instanceof CloseSession m) admission.onCloseSession(step, m);
         else if (message instanceof MarkSnapshot m) admission.onMark(step, m);
+        else if (message instanceof Activate m) activation.onActivate(step, m);
+        else if (message instanceof GroupRelease m) activation.onGroupRelease(step, m);
         else if (message instanceof Promote) election.onPromote(step);
         else if (message instanceof ChangeMembers m) replication.onChangeMembers(step, m);
         else if (message instanceof ReplicasPresent m) onPresent(step, m);

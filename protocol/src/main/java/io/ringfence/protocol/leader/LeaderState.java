@@ -10,6 +10,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Local;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.TreeSet;
  * @param present the replicas whose nodes are in the cluster, as last reported by this node
  * @param resigned the leader that stepped down in favour of this one, if any
  * @param wallClocks what the other replicas reported since the last pre-vote
+ * @param groupRelease present for the leader of a partition
  * @param lateAnswers the number of ignored responses to an older campaign, stream or epoch
  */
 @RecordBuilder
@@ -51,6 +53,7 @@ public record LeaderState(
         SortedSet<ReplicaId> present,
         Optional<LeaderId> resigned,
         WallClocks wallClocks,
+        Optional<Local.GroupRelease> groupRelease,
         long lateAnswers) {
     /** The leader's group, local replica and settings, which never change. */
     public record Seat(Roster roster, ReplicaId localReplica, LeaderSettings settings) {}
@@ -82,6 +85,7 @@ public record LeaderState(
                 Collections.emptySortedSet(),
                 Optional.empty(),
                 WallClocks.NONE,
+                Optional.empty(),
                 0);
     }
 
@@ -174,6 +178,10 @@ public record LeaderState(
 
     LeaderState with(SortedSet<ReplicaId> present) {
         return LeaderStateBuilder.builder(this).present(present).build();
+    }
+
+    LeaderState with(Local.GroupRelease release) {
+        return LeaderStateBuilder.builder(this).groupRelease(Optional.of(release)).build();
     }
 
     LeaderState succeeding(LeaderId resigned) {

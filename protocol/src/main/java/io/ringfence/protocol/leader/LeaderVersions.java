@@ -1,5 +1,7 @@
 package io.ringfence.protocol.leader;
 
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
@@ -7,35 +9,105 @@ import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.replica.SafetyRules;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
  * The rules of rolling upgrades. Commands are applied under the active state machine version, which
  * rises once every member has reported a higher one. A replica that does not support the active
- * version or an entry halts, and cannot serve. The data format rises in the same way, and in the
- * same kind of entry (ADR 0049).
+ * version or an entry halts, and cannot serve. The data format and the shape change in the same
+ * way, and in the same kind of entry (ADR 0049, ADR 0072).
  */
 final class LeaderVersions {
     private LeaderVersions() {}
 
-    /** The entry to append; empty unless all members reported a higher version or data format. */
+    /** The entry to append; empty unless all members support something that is not active. */
     static Optional<Content.VersionRaised> next(
             LeaderStep step, LeaderSnapshots snapshots, int formatMax) {
         Log log = step.replication().log();
-        int version = Math.max(log.version(), common(step, p -> p.program().version()));
-        int format =
-                Math.max(
-                        log.format(),
-                        Math.min(formatMax, common(step, LeaderVersions::knownFormat)));
-        boolean higher = version > log.version() || format > log.format();
-        if (!higher || version == 0) return Optional.empty();
+        Program common =
+                step.state()
+                        .groupRelease()
+                        .map(group -> followed(step, group))
+                        .orElseGet(() -> common(step, formatMax));
+        int version = Math.max(log.version(), common.version());
+        int format = Math.max(log.format(), common.format());
+        TypeShape shape = common.format() < TypeShape.FORMAT ? log.shape() : common.shape();
+        boolean other =
+                version > log.version() || format > log.format() || !shape.hasTypesOf(log.shape());
+        if (!other || version == 0) return Optional.empty();
         // Without a snapshot all replicas have replayed the whole log, and have the original order.
         boolean reorders = log.format() == 0 && format > 0 && snapshots.mayExist(step);
-        return Optional.of(new Content.VersionRaised(version, format, reorders));
+        boolean taken = log.shape().isEmpty() && step.state().groupRelease().isPresent();
+        return Optional.of(
+                new Content.VersionRaised(
+                        version,
+                        format,
+                        reorders,
+                        taken ? shape : shape.activatedAfter(log.shape())));
+    }
+
+    /** What all members support. The shape stays as it is while any of them has another. */
+    private static Program common(LeaderStep step, int formatMax) {
+        TypeShape own = own(step).shape();
+        boolean agreed =
+                members(step, p -> p.shape().hasTypesOf(own)).size() == step.members().all().size();
+        return new Program(
+                false,
+                lowest(step, Program::version),
+                Math.min(formatMax, lowest(step, Program::format)),
+                agreed ? own : step.replication().log().shape(),
+                false);
+    }
+
+    /** A node that was rolled back after the activation is left to a leader that was not. */
+    private static Program followed(LeaderStep step, GroupRelease group) {
+        Program own = own(step);
+        if (own.version() < group.version() || own.format() < group.format()) return Program.VOTER;
+        // After a restore the partition may have an older shape than the group has ever had.
+        boolean upgrades =
+                own.shape().hasTypesOf(group.shape())
+                        && !step.replication().log().shape().isEmpty();
+        return new Program(
+                false,
+                group.version(),
+                group.format(),
+                upgrades ? own.shape() : group.shape(),
+                false);
+    }
+
+    /** A new group has no earlier release to go back to, and a partition follows its group. */
+    static boolean awaitsOperator(LeaderStep step) {
+        if (!isManual(step) || step.state().groupRelease().isPresent()) return false;
+        Log log = step.replication().log();
+        return log.version() > 0
+                || !log.base().equals(EntryId.ZERO)
+                || log.range(Index.of(1), log.lastId().index()).stream()
+                        .anyMatch(entry -> entry.content() instanceof Content.Command);
+    }
+
+    static boolean isManual(LeaderStep step) {
+        return !members(step, Program::manual).isEmpty();
+    }
+
+    /** What the leader's own node has reported. */
+    static Program own(LeaderStep step) {
+        return step.replication().progress().get(step.localReplica()).program();
+    }
+
+    /** The members whose current report meets the condition. */
+    static List<String> members(LeaderStep step, Predicate<Program> condition) {
+        List<String> names = new ArrayList<>();
+        for (ReplicaId member : step.members().all()) {
+            if (condition.test(reported(step, member))) names.add(member.name());
+        }
+        return names;
     }
 
     /**
@@ -43,6 +115,7 @@ final class LeaderVersions {
      * neither timers nor outboxes stays in the format before theirs, as under an earlier leader.
      */
     static int wantedFormat(LeaderStep step) {
+        if (allKnow(step, TypeShape.FORMAT)) return TypeShape.FORMAT;
         if (allKnow(step, SteadyTime.FORMAT)) return SteadyTime.FORMAT;
         boolean effects =
                 LeaderCommands.deciding(step.replication())
@@ -52,36 +125,32 @@ final class LeaderVersions {
     }
 
     static boolean allKnow(LeaderStep step, int format) {
-        return common(step, LeaderVersions::knownFormat) >= format;
+        return lowest(step, Program::format) >= format;
     }
 
     /** Why a decision cannot have timers or outboxes yet. */
     static String withoutEffects(LeaderStep step) {
-        List<String> missing = new ArrayList<>();
-        for (ReplicaId member : step.members().all()) {
-            Progress p = step.replication().progress().get(member);
-            if (p == null || knownFormat(p) < EntryEffects.FORMAT) missing.add(member.name());
-        }
+        List<String> missing = members(step, p -> p.format() < EntryEffects.FORMAT);
         return "timers and outboxes need data format "
                 + EntryEffects.FORMAT
                 + ", which is activated once all members are connected and run a Ringfence that"
                 + " supports it; waiting for "
-                + String.join(", ", missing);
+                + (missing.isEmpty() ? "ringfence activate" : String.join(", ", missing));
     }
 
     /** A member whose stream was closed may be rolling back to an earlier release. */
-    private static int knownFormat(Progress p) {
-        boolean closed = !p.open() && p.standing().isPresent();
-        return closed ? 0 : p.program().format();
+    static Program reported(LeaderStep step, ReplicaId member) {
+        Progress p = step.replication().progress().get(member);
+        boolean closed = p == null || (!p.open() && p.standing().isPresent());
+        return closed ? Program.VOTER : p.program();
     }
 
-    private static int common(LeaderStep step, ToIntFunction<Progress> known) {
-        int common = Integer.MAX_VALUE;
+    private static int lowest(LeaderStep step, ToIntFunction<Program> known) {
+        int lowest = Integer.MAX_VALUE;
         for (ReplicaId member : step.members().all()) {
-            Progress p = step.replication().progress().get(member);
-            common = Math.min(common, p == null ? 0 : known.applyAsInt(p));
+            lowest = Math.min(lowest, known.applyAsInt(reported(step, member)));
         }
-        return common;
+        return lowest;
     }
 
     /** Why a leader could not serve from that replica; empty if no obstacle is known. */
@@ -120,11 +189,9 @@ final class LeaderVersions {
 
     /** A status message that lists the members that block the first version. */
     static String missingVersions(LeaderStep step) {
-        List<String> silent = new ArrayList<>();
-        for (ReplicaId member : step.members().all()) {
-            Progress p = step.replication().progress().get(member);
-            if (p == null || p.program().version() == 0) silent.add(member.name());
-        }
+        List<String> silent = members(step, p -> p.version() == 0);
+        if (silent.isEmpty())
+            return "the first version is not active yet: " + LeaderTypes.remedy(step);
         return "an event-sourced state machine needs all members on a release that supports"
                 + " it, and a response from each; missing: "
                 + String.join(", ", silent);

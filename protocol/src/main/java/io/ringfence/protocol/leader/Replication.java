@@ -94,6 +94,10 @@ public record Replication(
         return ReplicationBuilder.builder(this).ahead(Optional.of(now)).build();
     }
 
+    Replication with(SpeculativeState state) {
+        return ReplicationBuilder.builder(this).ahead(Optional.of(state)).build();
+    }
+
     /** Moves the replicated clock forwards. */
     Replication advanced(long millis) {
         return ReplicationBuilder.builder(this).stampedAtMillis(stampedAtMillis - millis).build();

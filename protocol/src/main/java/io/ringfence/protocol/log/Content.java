@@ -10,6 +10,7 @@ import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 
@@ -102,21 +103,30 @@ public sealed interface Content {
     }
 
     /**
-     * Activates a state machine version and a data format from this entry on (ADR 0049). At least
-     * one of the two is higher than before. Every member has reported that it supports the higher
-     * value.
+     * Activates a state machine version, a data format and a shape from this entry on (ADR 0049,
+     * ADR 0072). At least one of them differs from before, and every member has reported that it
+     * supports them.
      *
      * @param reorders whether each replica puts the maps and sets of its state into the order of a
      *     snapshot in data format 0. Such snapshots lose the order, so replicas that restored
      *     different ones would have different digests in a later format
      */
-    record VersionRaised(int version, int format, boolean reorders) implements Content {
+    record VersionRaised(int version, int format, boolean reorders, TypeShape shape)
+            implements Content {
         public VersionRaised {
             if (version < 1) throw new IllegalArgumentException("no version: " + version);
             if (format < 0) throw new IllegalArgumentException("invalid data format: " + format);
             if (reorders && format == 0) {
                 throw new IllegalArgumentException("only a new data format reorders the state");
             }
+            if (!shape.isEmpty() && format < TypeShape.FORMAT) {
+                throw new IllegalArgumentException("a shape needs data format " + TypeShape.FORMAT);
+            }
+        }
+
+        /** Without a shape. */
+        public VersionRaised(int version, int format, boolean reorders) {
+            this(version, format, reorders, TypeShape.NONE);
         }
 
         /** Leaves the state as it is. */

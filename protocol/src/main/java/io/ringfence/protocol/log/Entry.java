@@ -155,6 +155,7 @@ public final class Entry {
             Members m = c.members();
             return 64 + 256 * (m.voters().size() + m.before().size() + m.learners().size());
         }
+        if (content instanceof Content.VersionRaised c) return 64 + 256 + c.shape().sizeBytes();
         return 64 + 256;
     }
 

@@ -8,6 +8,7 @@ import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class Log {
     private final long stepsMillis;
     private final int version;
     private final int format;
+    private final TypeShape shape;
 
     private Log(
             LogPosition origin,
@@ -45,7 +47,8 @@ public final class Log {
             long stamp,
             long steps,
             int version,
-            int format) {
+            int format,
+            TypeShape shape) {
         this.origin = origin;
         this.base = origin.id();
         this.entries = entries;
@@ -56,6 +59,7 @@ public final class Log {
         this.stepsMillis = steps;
         this.version = version;
         this.format = format;
+        this.shape = shape;
     }
 
     /** An empty log that continues from {@code origin}. */
@@ -69,7 +73,8 @@ public final class Log {
                 origin.stampMillis(),
                 origin.stepsMillis(),
                 origin.version(),
-                origin.format());
+                origin.format(),
+                origin.shape());
     }
 
     /** The last compacted entry, or {@link EntryId#ZERO}. */
@@ -173,6 +178,16 @@ public final class Log {
         return raised(last).map(Content.VersionRaised::format).orElse(origin.format());
     }
 
+    /** The shape that is active after the last entry (ADR 0072). */
+    public TypeShape shape() {
+        return shape;
+    }
+
+    /** The shape that is active after the entry at {@code last}. */
+    public TypeShape shape(Index last) {
+        return raised(last).map(Content.VersionRaised::shape).orElse(origin.shape());
+    }
+
     private Optional<Content.VersionRaised> raised(Index last) {
         NotedEntry n = NotedEntry.upTo(noted, last);
         while (n != null && !(n.content() instanceof Content.VersionRaised)) n = n.earlier();
@@ -201,7 +216,8 @@ public final class Log {
                 version(index),
                 origin.gaps(),
                 format(index),
-                stepsMillis(index));
+                stepsMillis(index),
+                shape(index));
     }
 
     /** Whether the log has that entry, and it is a snapshot marker. */
@@ -310,13 +326,15 @@ public final class Log {
         long steps = stepsMillis;
         int activeVersion = version;
         int activeFormat = format;
+        TypeShape activeShape = shape;
         for (Entry entry : more) {
             checkFollows(last, stamp, entry);
             if (NotedEntry.isNoted(entry.content())) {
                 newest = new NotedEntry(newest, entry.id(), entry.content());
             }
             if (entry.content() instanceof Content.VersionRaised raised) {
-                checkRises(activeVersion, activeFormat, raised);
+                checkRises(activeVersion, activeFormat, activeShape, raised);
+                activeShape = raised.shape();
                 activeVersion = raised.version();
                 activeFormat = raised.format();
             }
@@ -334,12 +352,13 @@ public final class Log {
                 stamp,
                 steps,
                 activeVersion,
-                activeFormat);
+                activeFormat,
+                activeShape);
     }
 
     /** A log with the same last entry. */
     private Log with(LogPosition start, EntryArray held, NotedEntry newest) {
-        return new Log(start, held, newest, stampMillis, stepsMillis, version, format);
+        return new Log(start, held, newest, stampMillis, stepsMillis, version, format, shape);
     }
 
     private static void checkFollows(EntryId last, long stamp, Entry entry) {
@@ -357,8 +376,10 @@ public final class Log {
                 entry.stampMillis() >= stamp, "stamps never fall along a log", stamp, entry.id());
     }
 
-    private static void checkRises(int version, int format, Content.VersionRaised raised) {
-        int lowest = raised.format() > format ? version : version + 1;
+    private static void checkRises(
+            int version, int format, TypeShape shape, Content.VersionRaised raised) {
+        boolean other = raised.format() > format || !raised.shape().hasTypesOf(shape);
+        int lowest = other ? version : version + 1;
         Invariants.check(raised.version() >= lowest, "versions rise along a log", version, raised);
         Invariants.check(raised.format() >= format, "data formats never fall", format, raised);
     }
@@ -385,7 +406,8 @@ public final class Log {
                 stampAt(last),
                 stepsMillis(last),
                 version(last),
-                format(last));
+                format(last),
+                shape(last));
     }
 
     /** Compacts the entries up to {@code last}, which must be in the log or be its base. */

@@ -22,7 +22,8 @@ public final class LogLines {
         if (content instanceof Content.Decided c) return decided(c);
         if (content instanceof Content.VersionRaised c) {
             String format = c.format() > 0 ? ":format:" + c.format() : "";
-            return "version:" + c.version() + format + (c.reorders() ? ":reorders" : "");
+            String shape = c.shape().isEmpty() ? "" : ":shape:" + c.shape().id();
+            return "version:" + c.version() + format + shape + (c.reorders() ? ":reorders" : "");
         }
         if (content instanceof Content.ClockStep c) return "step:" + c.millis() + "ms";
         if (content instanceof Content.OpenSession) return "session";

@@ -5,6 +5,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param gaps in log order; earlier builds do not record them
  * @param format the data format of a snapshot at this position, and of the entries after it
  * @param stepsMillis the sum of all steps of the replicated clock up to that entry
+ * @param shape the active one
  */
 public record LogPosition(
         EntryId id,
@@ -33,7 +35,8 @@ public record LogPosition(
         int version,
         List<Gap> gaps,
         int format,
-        long stepsMillis) {
+        long stepsMillis,
+        TypeShape shape) {
     /** Before the first entry. */
     public static final LogPosition ZERO = new LogPosition(EntryId.ZERO, 0, 0, List.of());
 
@@ -71,6 +74,30 @@ public record LogPosition(
         }
     }
 
+    /** In a group without a shape. */
+    public LogPosition(
+            EntryId id,
+            long stampMillis,
+            long totalBytes,
+            List<Readmission> readmissions,
+            Optional<NamedMembers> members,
+            int version,
+            List<Gap> gaps,
+            int format,
+            long stepsMillis) {
+        this(
+                id,
+                stampMillis,
+                totalBytes,
+                readmissions,
+                members,
+                version,
+                gaps,
+                format,
+                stepsMillis,
+                TypeShape.NONE);
+    }
+
     /** In a group whose members never changed. */
     public LogPosition(
             EntryId id, long stampMillis, long totalBytes, List<Readmission> readmissions) {
@@ -90,7 +117,22 @@ public record LogPosition(
                 version,
                 all,
                 format,
-                stepsMillis);
+                stepsMillis,
+                shape);
+    }
+
+    LogPosition with(TypeShape other) {
+        return new LogPosition(
+                id,
+                stampMillis,
+                totalBytes,
+                readmissions,
+                members,
+                version,
+                gaps,
+                format,
+                stepsMillis,
+                other);
     }
 
     /** Equality that ignores gaps, which an earlier build may not have recorded. */
@@ -104,7 +146,8 @@ public record LogPosition(
                         version,
                         other.gaps,
                         format,
-                        stepsMillis)
+                        stepsMillis,
+                        shape)
                 .equals(other);
     }
 

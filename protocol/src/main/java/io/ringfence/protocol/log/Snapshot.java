@@ -6,6 +6,7 @@ import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.Optional;
 
 /**
@@ -56,6 +57,10 @@ public record Snapshot(
 
     public EntryId at() {
         return position.id();
+    }
+
+    public Snapshot with(TypeShape shape) {
+        return new Snapshot(position.with(shape), chain, state, content, chunks, bytes, copyOf);
     }
 
     public Index index() {

@@ -3,6 +3,7 @@ package io.ringfence.protocol.log;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.types.TypeReaders;
 import java.util.Optional;
 
 /**
@@ -29,8 +30,21 @@ public interface SpeculativeState {
      * An entry that is to be appended, and the state after it.
      *
      * @param entry has the command's id and time
+     * @param awaitedUpgrade present if the entry must not be appended, because a node could not
+     *     read it
      */
-    record Prepared(Entry entry, SpeculativeState after) {}
+    record Prepared(Entry entry, SpeculativeState after, Optional<String> awaitedUpgrade) {
+        public Prepared(Entry entry, SpeculativeState after) {
+            this(entry, after, Optional.empty());
+        }
+    }
+
+    /**
+     * The state in which decisions wait unless those readers can read them; this one if it is so.
+     */
+    default SpeculativeState readBy(TypeReaders readers) {
+        return this;
+    }
 
     /**
      * Decides on the next command.

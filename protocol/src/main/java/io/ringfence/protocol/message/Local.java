@@ -11,6 +11,8 @@ import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.types.TypeShape;
+import java.util.List;
 import java.util.Optional;
 
 /** A message from an actor on the same node. */
@@ -58,6 +60,18 @@ public sealed interface Local extends Message {
 
     /** To a leader: append a snapshot marker, at which every replica takes a snapshot. */
     record MarkSnapshot(long request) implements Local {}
+
+    /** To a leader: an operator activates the release that all members run. */
+    record Activate(long request) implements Local {}
+
+    /**
+     * To the leader of a partition: what the whole group has activated. The partition follows that,
+     * and not the reports of its own members.
+     *
+     * @param behind the nodes of the group that are down, or run another release than this node
+     */
+    record GroupRelease(int version, int format, TypeShape shape, List<String> behind)
+            implements Local {}
 
     /** To a leader: an operator wants a new epoch. */
     record Promote() implements Local {}

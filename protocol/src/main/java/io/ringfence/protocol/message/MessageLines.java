@@ -49,6 +49,15 @@ public final class MessageLines {
         if (message instanceof Local.LeaseRead m) {
             return "LeaseRead #" + m.request() + " now=" + m.nowMillis();
         }
+        if (message instanceof Local.Activate m) return "Activate request=" + m.request();
+        if (message instanceof Local.GroupRelease m) {
+            return "GroupRelease version="
+                    + m.version()
+                    + " format="
+                    + m.format()
+                    + " shape="
+                    + m.shape();
+        }
         if (message instanceof Local.Hold) return "Hold";
         if (message instanceof Local.Release) return "Release";
         if (message instanceof Local.EndLease) return "EndLease";

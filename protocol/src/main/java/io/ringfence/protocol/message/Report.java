@@ -1,7 +1,9 @@
 package io.ringfence.protocol.message;
 
 import io.ringfence.protocol.Fingerprint;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +31,17 @@ public record Report(
 
     public Report {
         fingerprints = List.copyOf(fingerprints);
+    }
+
+    /**
+     * The report with the shape that the log has at its snapshot. Heartbeats carry the snapshot, so
+     * a replica leaves the shape out, and the leader puts it back.
+     */
+    public Report shapedBy(Log log) {
+        if (snapshot.isEmpty() || snapshot.get().position().format() < TypeShape.FORMAT)
+            return this;
+        Optional<Snapshot> shaped = snapshot.map(s -> s.with(log.shape(s.index())));
+        return new Report(fingerprints, shaped, restoring, halted, comparable, room);
     }
 
     /** For a replica whose state machine is restored. */

@@ -19,6 +19,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.LogSlice;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 
@@ -109,10 +110,21 @@ public sealed interface Response extends Message {
     record Refused(Standing from, Term term, LeaderId leader, Boundary boundary, String reason)
             implements Response {}
 
-    /** The bootstrap record is durable. The version and the format are those of {@link Program}. */
+    /** The bootstrap record is durable. The last three fields are those of {@link Program}. */
     record FoundAccepted(
-            Standing from, Term term, LeaderId leader, GroupId group, int version, int format)
-            implements Response {}
+            Standing from,
+            Term term,
+            LeaderId leader,
+            GroupId group,
+            int version,
+            int format,
+            TypeShape shape)
+            implements Response {
+        public FoundAccepted(
+                Standing from, Term term, LeaderId leader, GroupId group, int version, int format) {
+            this(from, term, leader, group, version, format, TypeShape.NONE);
+        }
+    }
 
     /** The requested entries, which follow {@code after}. */
     record LogFetched(Standing from, Term term, LeaderId leader, EntryId after, List<Entry> entries)

@@ -428,7 +428,8 @@ public final class ReplicaRules {
                                 m.leader(),
                                 m.founding().group(),
                                 program.version(),
-                                program.format()))
+                                program.format(),
+                                program.shape()))
                 .after(events);
     }
 

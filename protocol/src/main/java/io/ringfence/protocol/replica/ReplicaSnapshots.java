@@ -248,7 +248,14 @@ final class ReplicaSnapshots {
     }
 
     Report report(ReplicaState s, VolatileState volatileState, boolean heartbeat) {
-        if (!s.standing().isVoter()) return recoveringReport(s, volatileState);
+        Report whole =
+                s.standing().isVoter()
+                        ? votersReport(s, volatileState, heartbeat)
+                        : recoveringReport(s, volatileState);
+        return whole.shapedBy(Log.EMPTY);
+    }
+
+    private Report votersReport(ReplicaState s, VolatileState volatileState, boolean heartbeat) {
         VolatileState.PendingReport pending = volatileState.unreported();
         List<Fingerprint> fingerprints = new ArrayList<>(pending.fingerprints());
         // The previous snapshot may be the only one that this replica shares with the others.

@@ -3,6 +3,7 @@ package io.ringfence.protocol.session;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EncodedDecision;
@@ -18,6 +19,7 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.SpeculativeState;
+import io.ringfence.protocol.types.TypeReaders;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -50,6 +52,16 @@ public record DecidingState<S>(
         /** Converts the state when the group leaves the first data format, as replicas do. */
         default DecidingState<S> upgraded(DecidingState<S> ahead) {
             return ahead;
+        }
+
+        /** See {@link SpeculativeState#readBy}. */
+        default Decider<S> readBy(TypeReaders readers) {
+            return this;
+        }
+
+        /** Why a reader could not read the events, the messages or the reply. Never throws. */
+        default Optional<String> unreadable(EncodedDecision<S> decision, int format) {
+            return Optional.empty();
         }
 
         /** The decider for the entries that follow clock steps with that sum. */
@@ -102,14 +114,28 @@ public record DecidingState<S>(
         record Accepted(Prepared prepared) implements Acknowledged {}
 
         /** The command was rejected, so the event stays in its outbox. */
-        record Rejected(String why) implements Acknowledged {}
+        record Rejected(Rejection why) implements Acknowledged {}
     }
 
     @Override
     public Prepared decide(Entry command, int version, int format) {
         Optional<Envelope> envelope = Envelope.of(command.metadata());
         if (envelope.isPresent()) return receive(command, envelope.get(), version);
-        return once(command, () -> checked(machine.decide(state, command, version, format), ""));
+        return once(
+                command,
+                () -> checked(readable(machine.decide(state, command, version, format)), ""));
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a change gives another instance
+    public SpeculativeState readBy(TypeReaders readers) {
+        Decider<S> limited = machine.readBy(readers);
+        return limited == machine ? this : with(limited, state);
+    }
+
+    private EncodedDecision<S> readable(EncodedDecision<S> decision) {
+        Optional<String> why = machine.unreadable(decision, format);
+        return why.isEmpty() ? decision : EncodedDecision.awaitingUpgrade(why.get(), state);
     }
 
     /**
@@ -131,7 +157,8 @@ public record DecidingState<S>(
         EncodedDecision<S> decision =
                 envelope.version() == Envelope.NO_COMMAND
                         ? withoutEvents(EntryEffects.NONE)
-                        : machine.decide(state, command, version, format);
+                        : readable(withoutReply(machine.decide(state, command, version, format)));
+        if (decision.awaitsUpgrade()) return new Prepared(message, this, decision.refusal());
         EntryEffects result =
                 decision.refusal()
                         .map(why -> EntryEffects.NONE.sending(List.of(Sent.parked(payload, why))))
@@ -214,6 +241,7 @@ public record DecidingState<S>(
             EncodedDecision<S> decision,
             Sessions admitted,
             Optional<InSession> session) {
+        if (decision.awaitsUpgrade()) return new Prepared(command, this, decision.refusal());
         Content.Decided content =
                 new Content.Decided(
                         decision.events(),
@@ -295,7 +323,11 @@ public record DecidingState<S>(
             Function<Supplier<Growth>, Optional<String>> refusal) {
         ScheduledTimer timer = effects.nextTimer().orElseThrow();
         EncodedDecision<S> made =
-                checked(machine.onTimer(state, timer.key(), id, stampMillis, version, format), "");
+                checked(
+                        readable(
+                                machine.onTimer(
+                                        state, timer.key(), id, stampMillis, version, format)),
+                        "");
         Supplier<Growth> growth =
                 () -> growth(made.after(), made.effects().firing(timer.key(), stampMillis));
         EncodedDecision<S> decision =
@@ -306,10 +338,13 @@ public record DecidingState<S>(
                         .map(why -> EncodedDecision.refused(why, state))
                         .orElse(made);
         machine.fired(timer, stampMillis, decision.refusal());
+        ScheduledTimer later =
+                made.awaitsUpgrade()
+                        ? timer.awaitingUpgrade(stampMillis)
+                        : timer.postponed(stampMillis);
         EntryEffects result =
                 decision.refusal().isPresent()
-                        ? EntryEffects.of(
-                                List.of(), List.of(timer.postponed(stampMillis)), List.of())
+                        ? EntryEffects.of(List.of(), List.of(later), List.of())
                         : recorded(decision.effects()).firing(timer.key(), stampMillis);
         return appended(
                 id, stampMillis, Content.Decided.of(decision.events(), result), decision, sessions);
@@ -345,16 +380,17 @@ public record DecidingState<S>(
                             id,
                             stampMillis,
                             new Content.Command(command.get(), Optional.empty(), metadata));
-            decision =
+            EncodedDecision<S> made =
                     forwarded(outbox, command.get())
-                            .orElseGet(
-                                    () ->
-                                            checked(
-                                                    machine.decide(state, entry, version, format),
-                                                    outbox));
+                            .orElseGet(() -> machine.decide(state, entry, version, format));
+            decision = checked(readable(withoutReply(made)), outbox);
         }
         if (decision.refusal().isPresent()) {
-            return new Acknowledged.Rejected(decision.refusal().get());
+            String why = decision.refusal().get();
+            return new Acknowledged.Rejected(
+                    decision.awaitsUpgrade()
+                            ? Rejection.Overloaded.ofUpgrade(why)
+                            : new Rejection.Failed(why));
         }
         EntryEffects result = recorded(decision.effects().acknowledging(acknowledgement));
         Content.Decided content =
@@ -374,6 +410,22 @@ public record DecidingState<S>(
         if (Envelope.holdsCommands(outbox)) return Optional.empty();
         return machine.otherPartition(command, format)
                 .map(to -> withoutEvents(EntryEffects.NONE.sending(List.of(Sent.to(to, command)))));
+    }
+
+    /**
+     * The reply to a message or to a handler's command is dropped. Their senders have activated
+     * their types, so one that cannot be decoded is wrong, and not early.
+     */
+    private EncodedDecision<S> withoutReply(EncodedDecision<S> made) {
+        return new EncodedDecision<>(
+                made.events(),
+                Payload.EMPTY,
+                made.refusal(),
+                made.after(),
+                made.decoded(),
+                made.effects(),
+                made.commandType(),
+                false);
     }
 
     private EncodedDecision<S> withoutEvents(EntryEffects decided) {

@@ -24,6 +24,7 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     private static final Duration OPEN_TIMEOUT = Duration.ofDays(1);
 
     private static final long RETRY_MILLIS = 50;
+    private static final Duration UPGRADE_POLL = Duration.ofMillis(250);
 
     /** Equal only to itself, like its stage. */
     private record Waiting(CompletableFuture<Outcome<OpenedSession>> open, long bytes) {}
@@ -205,7 +206,31 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         InSession session = numbered.get();
         return requester
                 .command(command, numbered, metadata, deadline.left())
-                .thenApply(outcome -> onOutcome(session, outcome));
+                .thenCompose(
+                        outcome -> {
+                            onOutcome(session, outcome);
+                            if (!awaitsUpgrade(outcome, deadline)) {
+                                return CompletableFuture.completedFuture(outcome);
+                            }
+                            return pause().thenCompose(
+                                            over -> send(open, command, metadata, deadline));
+                        });
+    }
+
+    /**
+     * Such a command was certainly not applied, so it is sent again under a new number. If it kept
+     * its number, it would hold up all commands of the session that are too far ahead of that.
+     */
+    private static boolean awaitsUpgrade(Outcome<?> outcome, Deadline deadline) {
+        return outcome instanceof Outcome.Rejected<?> rejected
+                && rejected.rejection().awaitsUpgrade()
+                && deadline.left().compareTo(UPGRADE_POLL.multipliedBy(3)) > 0;
+    }
+
+    private CompletionStage<Boolean> pause() {
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        requester.callbacks().completeAfter(over, true, UPGRADE_POLL.toNanos());
+        return over;
     }
 
     /** Empty when as many are outstanding as the replicas remember. */
@@ -216,13 +241,12 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         return Optional.of(new InSession(open.id(), last, lowest));
     }
 
-    private synchronized Outcome<R> onOutcome(InSession session, Outcome<R> outcome) {
+    private synchronized void onOutcome(InSession session, Outcome<R> outcome) {
         outstanding.remove(session.sequence());
         if (outcome instanceof Outcome.Rejected<R> rejected
                 && rejected.rejection() instanceof Rejection.SessionExpired) {
             closedWith = Optional.of(rejected.rejection());
             requester.sessions().remove(session.session());
         }
-        return outcome;
     }
 }

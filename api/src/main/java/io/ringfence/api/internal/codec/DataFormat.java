@@ -14,7 +14,7 @@ public final class DataFormat {
     public static final int FIRST = 0;
 
     /**
-     * The newest format of the JSON. Formats 2 and 3 add kinds of entries, and have the same JSON.
+     * The newest format of the JSON. Formats 2 to 4 add kinds of entries, and have the same JSON.
      */
     public static final int CURRENT = 1;
 

@@ -51,7 +51,7 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply) impleme
 
     @Override
     public R decodeReply(byte[] bytes) {
-        return reply.read(bytes);
+        return reply.readKnownFields(bytes);
     }
 
     /** In the first data format, replicas of earlier builds remember replies without a check. */

@@ -1,6 +1,7 @@
 package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -164,14 +165,27 @@ public final class JsonType<T> {
      * @throws IllegalArgumentException if the bytes are not a valid value of this type
      */
     T read(byte[] bytes) {
+        return read(bytes, false);
+    }
+
+    /** Like {@link #read(byte[])}, but skips the fields that only a later release knows. */
+    T readKnownFields(byte[] bytes) {
+        return read(bytes, true);
+    }
+
+    private T read(byte[] bytes, boolean skipping) {
         @SuppressWarnings("unchecked") // a record of the declared type
         T direct = (T) flat().read(bytes);
         if (direct != null) return direct;
+        ObjectReader by =
+                skipping
+                        ? reader().without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                        : reader();
         String text = new String(bytes, StandardCharsets.UTF_8);
         if (text.indexOf(REPLACEMENT) >= 0 || RawSurrogates.isNeededFor(text)) {
-            return read(reader(), new ByteArrayInputStream(bytes));
+            return read(by, new ByteArrayInputStream(bytes));
         }
-        return parsed(() -> reader().readValue(text));
+        return parsed(() -> by.readValue(text));
     }
 
     T read(ObjectReader by, InputStream bytes) {

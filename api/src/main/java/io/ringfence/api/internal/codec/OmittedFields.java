@@ -47,6 +47,11 @@ final class OmittedFields {
         return writers;
     }
 
+    /** Whether the JSON contains the field when it has that value. */
+    static boolean isWritten(BeanPropertyWriter field, Object value) {
+        return !(field instanceof Omitting omitting && omitting.omitted.test(value));
+    }
+
     private static boolean isDecided(BeanPropertyWriter field) {
         JsonInclude annotation = field.getAnnotation(JsonInclude.class);
         return field.getClass() != BeanPropertyWriter.class

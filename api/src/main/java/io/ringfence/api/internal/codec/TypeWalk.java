@@ -44,7 +44,7 @@ public final class TypeWalk {
             List.of(JsonDeserialize.class, JsonTypeInfo.class, JacksonInject.class);
 
     /** Stops the recursion for a generic type that contains itself with a larger argument. */
-    private static final int DEPTH_MAX = 50;
+    static final int DEPTH_MAX = 50;
 
     private final JsonMapper mapper;
     private final DeserializationConfig config;
@@ -143,15 +143,8 @@ public final class TypeWalk {
 
     private void visitSubtypes(JavaType type, JsonTypeInfo.Value named, Path path) {
         Map<String, Class<?>> names = new HashMap<>();
-        for (NamedType each :
-                config
-                        .getSubtypeResolver()
-                        .collectAndResolveSubtypesByClass(config, info(type))
-                        .stream()
-                        .sorted(Comparator.comparing(subtype -> subtype.getType().getName()))
-                        .toList()) {
+        for (NamedType each : kindsOf(config, type)) {
             Class<?> raw = each.getType();
-            if (!type.getRawClass().isAssignableFrom(raw) || raw.isAnonymousClass()) continue;
             JavaType subtype = config.constructSpecializedType(type, raw);
             boolean byName = named.getIdType() == JsonTypeInfo.Id.NAME && each.hasName();
             if (subtype.isConcrete() || subtype.isEnumType()) {
@@ -164,6 +157,23 @@ public final class TypeWalk {
                 report(path, subtype, "is not sealed, so its subtypes are unknown. Make it sealed");
             }
         }
+    }
+
+    /** The subtypes that the JSON names, in a fixed order; null if the JSON names none. */
+    static List<NamedType> kindsOf(DeserializationConfig config, JavaType type) {
+        AnnotatedClass info = config.introspectClassAnnotations(type).getClassInfo();
+        if (config.getAnnotationIntrospector().findPolymorphicTypeInfo(config, info) == null) {
+            return null;
+        }
+        return config.getSubtypeResolver().collectAndResolveSubtypesByClass(config, info).stream()
+                .filter(each -> type.getRawClass().isAssignableFrom(each.getType()))
+                .filter(each -> !each.getType().isAnonymousClass())
+                .sorted(Comparator.comparing(each -> each.getType().getName()))
+                .toList();
+    }
+
+    static boolean isCustomized(AnnotatedMember member) {
+        return CUSTOMIZED.stream().anyMatch(member::hasAnnotation);
     }
 
     private void reportSharedName(Path path, JavaType type, Class<?> one, Class<?> other) {
@@ -228,7 +238,7 @@ public final class TypeWalk {
         BeanDescription description = mapper.getSerializationConfig().introspect(type);
         for (BeanPropertyDefinition field : description.findProperties()) {
             AnnotatedMember member = field.getAccessor();
-            if (member == null || CUSTOMIZED.stream().anyMatch(member::hasAnnotation)) continue;
+            if (member == null || isCustomized(member)) continue;
             String step = type.getRawClass().getSimpleName() + "." + field.getInternalName();
             visit(member.getType(), path.then(step));
         }

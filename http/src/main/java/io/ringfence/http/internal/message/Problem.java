@@ -48,7 +48,9 @@ public record Problem(int status, String outcome, String detail, Map<String, Obj
 
     public static Problem of(Rejection rejection) {
         String reason = rejection.reason();
-        if (rejection instanceof Rejection.NotServing) return notServing(reason);
+        if (rejection instanceof Rejection.NotServing || rejection.awaitsUpgrade()) {
+            return notServing(reason);
+        }
         if (rejection.full()) return rejected(507, reason).with("code", "full");
         if (rejection instanceof Rejection.Overloaded r) {
             return rejected(429, reason).with("retryAfterMillis", r.retryAfterMillis());

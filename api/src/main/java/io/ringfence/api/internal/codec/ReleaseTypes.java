@@ -1,0 +1,110 @@
+package io.ringfence.api.internal.codec;
+
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.protocol.types.TypeComparison;
+import io.ringfence.protocol.types.TypeComparison.Gap;
+import io.ringfence.protocol.types.TypeGraph.Form;
+import io.ringfence.protocol.types.TypeShape;
+import java.util.List;
+import java.util.Set;
+
+/** The types of this release, and how they differ from those of another (ADR 0072). Thread-safe. */
+public final class ReleaseTypes {
+    // The roles of a shape.
+    public static final String COMMANDS = "commands";
+    public static final String EVENTS = "events";
+    public static final String REPLIES = "replies";
+    public static final String STATE = "state";
+
+    /** Of a state machine whose codecs are all its own. */
+    public static final ReleaseTypes NONE = new ReleaseTypes(new ShapeWalk(), Set.of());
+
+    private final ShapeWalk walk;
+    private final Set<String> retired;
+    private final TypeShape shape;
+
+    private ReleaseTypes(ShapeWalk walk, Set<String> retired) {
+        this.walk = walk;
+        this.retired = Set.copyOf(retired);
+        this.shape = new TypeShape(walk.graph().text());
+    }
+
+    public static ReleaseTypes of(StateMachine<?, ?, ?> machine) {
+        ShapeWalk walk = new ShapeWalk();
+        SnapshotCodec<?> snapshots = machine.snapshots();
+        if (snapshots instanceof MappedSnapshots<?, ?> mapped) snapshots = mapped.codec();
+        if (snapshots instanceof JsonSnapshots<?> json) walk.add(STATE, json.state());
+        if (machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                && sourced.events() instanceof JsonEvents<?> json) {
+            walk.add(EVENTS, json.event());
+        }
+        JsonCommands<?, ?> commands = MachineFormats.json(machine.codec());
+        if (commands != null) {
+            walk.add(COMMANDS, commands.command());
+            walk.add(REPLIES, commands.reply());
+        }
+        return new ReleaseTypes(walk, machine.retired());
+    }
+
+    public TypeShape shape() {
+        return shape;
+    }
+
+    /** The names that this release need not read. */
+    public Set<String> retired() {
+        return retired;
+    }
+
+    /** Why this release must not run in a group with that shape: a sentence for each name. */
+    public List<String> refusals(TypeShape stored) {
+        if (shape.hasTypesOf(stored)) return List.of();
+        return TypeComparison.of(stored, shape).gaps().stream()
+                .filter(gap -> !retired.contains(gap.name()))
+                .map(ReleaseTypes::refusal)
+                .distinct()
+                .toList();
+    }
+
+    private static String refusal(Gap gap) {
+        String retire =
+                ". If no stored data contains it any more, list \""
+                        + gap.name()
+                        + "\" in retired()";
+        if (gap.member().equals(ShapeWalk.AS_TEXT)) {
+            return gap.owner()
+                    + " is the key of a map, and has lost its constructor that takes a String: keep"
+                    + " that constructor"
+                    + retire;
+        }
+        if (gap.read().isPresent()) {
+            return "%s was changed from %s to %s: keep its type, and add the new type under another name%s"
+                    .formatted(gap.subject(), gap.written(), gap.read().get(), retire);
+        }
+        String keep =
+                gap.form() == Form.CHOICE
+                        ? "keep a class with that name"
+                        : "keep it, or keep its name in the JSON with @JsonProperty";
+        return gap.subject() + " was removed or renamed: " + keep + retire;
+    }
+
+    /** What this release can write only once its shape has replaced that one. */
+    public List<String> additions(TypeShape stored) {
+        return TypeComparison.of(shape, stored).gaps().stream()
+                .filter(gap -> !gap.member().equals(ShapeWalk.AS_TEXT) && !TypeGate.isIgnored(gap))
+                .map(TypeGate::describe)
+                .distinct()
+                .toList();
+    }
+
+    /** Finds the values of this release that one of those shapes cannot read. */
+    public TypeGate gate(List<TypeShape> readers) {
+        return new TypeGate(
+                walk,
+                readers.stream()
+                        .flatMap(each -> TypeComparison.of(shape, each).gaps().stream())
+                        .toList());
+    }
+}

@@ -1,0 +1,238 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializer;
+import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import io.ringfence.protocol.types.TypeGraph;
+import io.ringfence.protocol.types.TypeGraph.Form;
+import java.lang.reflect.Array;
+import java.lang.reflect.InaccessibleObjectException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+
+/** Describes the JSON of declared types as a {@link TypeGraph}, and takes their values apart. */
+final class ShapeWalk {
+    /** A member of each record that is the key of a map, and may be written as a plain text. */
+    static final String AS_TEXT = "(String)";
+
+    private static final Map<Class<?>, Class<?>> SAME_JSON =
+            Map.of(
+                    OptionalInt.class, Integer.class,
+                    OptionalLong.class, Long.class,
+                    OptionalDouble.class, Double.class);
+
+    /** The members that the JSON of a value contains. */
+    interface Parts {
+        /** Whether the test accepts the name and the value of any member. */
+        boolean any(Object value, BiPredicate<String, Object> test);
+    }
+
+    /** Roles with different mappers may write one class differently. */
+    private record Known(JsonMapper mapper, JavaType type) {}
+
+    private final SortedMap<String, TypeGraph.Type> types = new TreeMap<>();
+    private final Map<String, Parts> parts = new HashMap<>();
+    private final Map<Known, String> names = new HashMap<>();
+    private JsonMapper mapper;
+    private int depth;
+
+    void add(String role, JsonType<?> root) {
+        mapper = root.mapper();
+        if (types.isEmpty()) define(TypeGraph.ROOT, Form.RECORD, (value, test) -> false);
+        types.get(TypeGraph.ROOT).members().put(role, nameOf(root.type(), role));
+    }
+
+    TypeGraph graph() {
+        return new TypeGraph(types);
+    }
+
+    /** Null for a plain value. */
+    Parts partsOf(String type) {
+        return parts.get(type);
+    }
+
+    /** {@code place} is the name of the field that has the type. */
+    private String nameOf(JavaType type, String place) {
+        if (depth > TypeWalk.DEPTH_MAX) return TypeGraph.CUSTOM;
+        depth++;
+        try {
+            Class<?> raw = SAME_JSON.getOrDefault(type.getRawClass(), type.getRawClass());
+            if (raw == Optional.class) return nameOf(type.containedTypeOrUnknown(0), place);
+            if (raw == byte[].class || raw == char[].class) return raw.getSimpleName() + "s";
+            if (type.isContainerType()) return container(type, place + "[]");
+            boolean plain = raw.isPrimitive() || raw.getName().startsWith("java.");
+            if (plain && !type.isEnumType()) return raw.getName();
+            String known = names.get(new Known(mapper, type));
+            return known == null ? named(type) : known;
+        } catch (JsonMappingException | InaccessibleObjectException e) {
+            // TypeWalk reports the type, and a group that has data starts nevertheless.
+            return TypeGraph.CUSTOM;
+        } finally {
+            depth--;
+        }
+    }
+
+    private String named(JavaType type) throws JsonMappingException {
+        if (type.isEnumType()) return constants(type);
+        List<NamedType> kinds = TypeWalk.kindsOf(mapper.getDeserializationConfig(), type);
+        if (kinds == null) return record(type);
+        Map<Class<?>, String> byClass = new HashMap<>();
+        String name = newName(type);
+        SortedMap<String, String> members =
+                define(
+                        name,
+                        Form.CHOICE,
+                        (value, test) -> test.test(byClass.get(classOf(value)), value));
+        for (NamedType each : kinds) {
+            JavaType kind = mapper.getTypeFactory().constructSpecializedType(type, each.getType());
+            if (!kind.isConcrete() && !kind.isEnumType()) continue;
+            String label = each.hasName() ? each.getName() : each.getType().getSimpleName();
+            byClass.put(each.getType(), label);
+            members.put(label, kind.isEnumType() ? constants(kind) : record(kind));
+        }
+        return name;
+    }
+
+    private static Class<?> classOf(Object value) {
+        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    }
+
+    private String constants(JavaType type) {
+        String known = known(type, Form.ENUM);
+        if (known != null) return known;
+        Map<Object, String> labels = new HashMap<>();
+        String name = newName(type);
+        SortedMap<String, String> members =
+                define(name, Form.ENUM, (value, test) -> test.test(labels.get(value), null));
+        for (Object constant : type.getRawClass().getEnumConstants()) {
+            JsonNode json = mapper.valueToTree(constant);
+            // A constant of a sealed type is wrapped in an object that names its class.
+            labels.put(constant, (json.size() == 1 ? json.iterator().next() : json).asText());
+            members.put(labels.get(constant), TypeGraph.CUSTOM);
+        }
+        return name;
+    }
+
+    private String record(JavaType type) throws JsonMappingException {
+        String known = known(type, Form.RECORD);
+        if (known != null) return known;
+        JsonDeserializer<?> reader =
+                JsonMappers.contextOf(mapper).findContextualValueDeserializer(type, null);
+        JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
+        boolean ofFields = writer instanceof BeanSerializer || writer instanceof UnknownSerializer;
+        if (!ofFields || !(reader instanceof BeanDeserializer)) return TypeGraph.CUSTOM;
+        List<BeanPropertyWriter> fields = new ArrayList<>();
+        writer.properties().forEachRemaining(field -> fields.add((BeanPropertyWriter) field));
+        String name = newName(type);
+        SortedMap<String, String> members =
+                define(name, Form.RECORD, (value, test) -> anyWritten(fields, value, test));
+        for (BeanPropertyWriter field : fields) {
+            members.put(
+                    field.getName(),
+                    TypeWalk.isCustomized(field.getMember())
+                            ? TypeGraph.CUSTOM
+                            : nameOf(field.getType(), name + "." + field.getName()));
+        }
+        return name;
+    }
+
+    private static boolean anyWritten(
+            List<BeanPropertyWriter> fields, Object owner, BiPredicate<String, Object> test) {
+        for (BeanPropertyWriter field : fields) {
+            Object value = field.getMember().getValue(owner);
+            if (OmittedFields.isWritten(field, value) && test.test(field.getName(), value)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private String container(JavaType type, String place) throws JsonMappingException {
+        boolean map = type.getKeyType() != null;
+        Form form = map ? Form.MAP : type.isTypeOrSubTypeOf(Set.class) ? Form.SET : Form.LIST;
+        String name = unique(place);
+        SortedMap<String, String> members = define(name, form, ShapeWalk::anyContent);
+        if (map) members.put(TypeGraph.KEY, key(type.getKeyType(), name));
+        members.put(TypeGraph.VALUE, nameOf(type.getContentType(), name));
+        return name;
+    }
+
+    private String key(JavaType type, String place) {
+        String name = nameOf(type, place);
+        if (types.containsKey(name) && isReadFromText(type)) {
+            types.get(name).members().put(AS_TEXT, TypeGraph.CUSTOM);
+        }
+        return name;
+    }
+
+    private boolean isReadFromText(JavaType type) {
+        try {
+            KeyDeserializer reader = JsonMappers.contextOf(mapper).findKeyDeserializer(type, null);
+            return ((NullKeys.Reader) reader).keys() instanceof ValueKeys.Reader keys
+                    && keys.readsText();
+        } catch (JsonMappingException e) {
+            // TypeWalk reports the key.
+            return false;
+        }
+    }
+
+    private static boolean anyContent(Object container, BiPredicate<String, Object> test) {
+        if (container instanceof Map<?, ?> map) {
+            for (Map.Entry<?, ?> each : map.entrySet()) {
+                if (test.test(TypeGraph.KEY, each.getKey())) return true;
+                if (test.test(TypeGraph.VALUE, each.getValue())) return true;
+            }
+        } else if (container instanceof Iterable<?> elements) {
+            for (Object each : elements) if (test.test(TypeGraph.VALUE, each)) return true;
+        } else if (container.getClass().isArray()) {
+            for (int i = 0; i < Array.getLength(container); i++) {
+                if (test.test(TypeGraph.VALUE, Array.get(container, i))) return true;
+            }
+        }
+        return false;
+    }
+
+    /** Null unless the type has been described in that form. A kind may also be a choice. */
+    private String known(JavaType type, Form form) {
+        String name = names.get(new Known(mapper, type));
+        return name != null && types.get(name).form() == form ? name : null;
+    }
+
+    private String newName(JavaType type) {
+        String name = unique(type.getRawClass().getSimpleName());
+        names.put(new Known(mapper, type), name);
+        return name;
+    }
+
+    private String unique(String wanted) {
+        String name = wanted;
+        for (int n = 2; types.containsKey(name); n++) name = wanted + "#" + n;
+        return name;
+    }
+
+    private SortedMap<String, String> define(String name, Form form, Parts of) {
+        SortedMap<String, String> members = new TreeMap<>();
+        types.put(name, new TypeGraph.Type(form, members));
+        parts.put(name, of);
+        return members;
+    }
+}

@@ -1,0 +1,112 @@
+package io.ringfence.api.internal.codec;
+
+import com.fasterxml.jackson.databind.exc.InvalidFormatException;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import io.ringfence.api.internal.values.ValueText;
+import io.ringfence.protocol.types.TypeComparison.Gap;
+import io.ringfence.protocol.types.TypeGraph;
+import io.ringfence.protocol.types.TypeGraph.Form;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** Finds in a value what the JSON would contain, and another release cannot read. Thread-safe. */
+public final class TypeGate {
+    private final ShapeWalk walk;
+    private final TypeGraph graph;
+
+    /** By role, and then by the type that has the gaps. */
+    private final Map<String, Map<String, List<Gap>>> gaps = new HashMap<>();
+
+    TypeGate(ShapeWalk walk, List<Gap> all) {
+        this.walk = walk;
+        this.graph = walk.graph();
+        for (Gap gap : all) {
+            gaps.computeIfAbsent(gap.role(), any -> new HashMap<>())
+                    .computeIfAbsent(gap.owner(), any -> new ArrayList<>())
+                    .add(gap);
+        }
+    }
+
+    /** Whether every value of the role is readable, so that none has to be looked at. */
+    public boolean isOpen(String role) {
+        return !gaps.containsKey(role);
+    }
+
+    /** Such as "the field Order.note"; empty if the value is readable. */
+    public Optional<String> unreadable(String role, Object value) {
+        if (isOpen(role)) return Optional.empty();
+        Search search = new Search(gaps.get(role));
+        search.finds(TypeGraph.ROOT, role, value, false);
+        return Optional.ofNullable(search.found).map(TypeGate::describe);
+    }
+
+    static String describe(Gap gap) {
+        return gap.subject() + (gap.read().isPresent() ? " as " + gap.written() : "");
+    }
+
+    /** A client ignores the fields of a reply that it does not know. */
+    static boolean isIgnored(Gap gap) {
+        return gap.role().equals(ReleaseTypes.REPLIES)
+                && gap.form() == Form.RECORD
+                && gap.read().isEmpty();
+    }
+
+    /** The name that a failure to decode complains of, if a later release may know that name. */
+    public static Optional<String> unknownName(Throwable failure) {
+        Throwable cause = failure.getCause();
+        if (cause instanceof UnrecognizedPropertyException e) {
+            return Optional.of(unknown(Form.RECORD, e.getReferringClass(), e.getPropertyName()));
+        }
+        if (cause instanceof InvalidTypeIdException e && e.getTypeId() != null) {
+            return Optional.of(unknown(Form.CHOICE, e.getBaseType().getRawClass(), e.getTypeId()));
+        }
+        if (cause instanceof InvalidFormatException e && e.getTargetType().isEnum()) {
+            return Optional.of(unknown(Form.ENUM, e.getTargetType(), e.getValue()));
+        }
+        return Optional.empty();
+    }
+
+    private static String unknown(Form form, Class<?> owner, Object name) {
+        return "the " + form.member() + " " + ValueText.of(name) + " of " + owner.getSimpleName();
+    }
+
+    private final class Search {
+        private final Map<String, List<Gap>> byOwner;
+        private Gap found;
+
+        Search(Map<String, List<Gap>> byOwner) {
+            this.byOwner = byOwner;
+        }
+
+        /** {@code inKey} is true within the key of a map, which is always read strictly. */
+        boolean finds(String owner, String member, Object declared, boolean inKey) {
+            // A subclass that no annotation names is written as its declared type, or not at all.
+            if (member == null) return false;
+            Object value = content(declared);
+            for (Gap gap : byOwner.getOrDefault(owner, List.of())) {
+                if (!gap.member().equals(member) || (isIgnored(gap) && !inKey)) continue;
+                if (value != null && gap.fits(value)) continue;
+                found = gap;
+                return true;
+            }
+            TypeGraph.Type of = graph.types().get(owner);
+            String type = of.members().get(member);
+            ShapeWalk.Parts parts = walk.partsOf(type);
+            if (value == null || parts == null) return false;
+            boolean key = inKey || (of.form() == Form.MAP && member.equals(TypeGraph.KEY));
+            return parts.any(value, (name, part) -> finds(type, name, part, key));
+        }
+    }
+
+    private static Object content(Object value) {
+        if (value instanceof Optional<?> some) return content(some.orElse(null));
+        if (value instanceof OptionalInt some) return some.orElse(0);
+        return value instanceof OptionalLong some ? some.orElse(0) : value;
+    }
+}

@@ -1,0 +1,137 @@
+package io.ringfence.protocol.types;
+
+import io.ringfence.protocol.types.TypeGraph.Form;
+import io.ringfence.protocol.types.TypeGraph.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Finds what one shape can write and another cannot read. Both are walked side by side. */
+public final class TypeComparison {
+    /** Each reads the ones before it. A missing primitive is 0, and a missing wrapper is null. */
+    private static final List<List<String>> WIDENING =
+            List.of(
+                    List.of("byte", "short", "int", "long"),
+                    List.of(
+                            "java.lang.Byte",
+                            "java.lang.Short",
+                            "java.lang.Integer",
+                            "java.lang.Long"));
+
+    /**
+     * A member of the written shape that the reader lacks, or reads as another type.
+     *
+     * @param role {@code commands}, {@code events}, {@code replies} or {@code state}
+     * @param form of its owner
+     * @param written the member's type
+     * @param read the reader's type; empty if the reader lacks the member
+     */
+    public record Gap(
+            String role,
+            Form form,
+            String owner,
+            String member,
+            String written,
+            Optional<String> read) {
+        /** Such as {@code Order.note}; for the content of a container, the field that holds it. */
+        public String name() {
+            int content = owner.indexOf('[');
+            if (content >= 0) return owner.substring(0, content);
+            return owner.equals(TypeGraph.ROOT) ? member : owner + "." + member;
+        }
+
+        /** Such as "the field Order.note". */
+        public String subject() {
+            if (name().equals(role)) return "the type of the " + role;
+            return "the " + (owner.contains("[") ? Form.RECORD : form).member() + " " + name();
+        }
+
+        /** Whether the reader reads that number, although it has a smaller type for it. */
+        public boolean fits(Object value) {
+            for (List<String> sizes : WIDENING) {
+                int size = sizes.indexOf(read.orElse(""));
+                if (size < 0 || !sizes.contains(written)) continue;
+                long sign = ((Number) value).longValue() >> ((Byte.SIZE << size) - 1);
+                return sign == 0 || sign == -1;
+            }
+            return false;
+        }
+    }
+
+    private final TypeGraph written;
+    private final TypeGraph reader;
+    private final SortedSet<String> seen = new TreeSet<>();
+    private final List<Gap> gaps = new ArrayList<>();
+    private final SortedMap<String, String> counterparts = new TreeMap<>();
+
+    private TypeComparison(TypeGraph written, TypeGraph reader) {
+        this.written = written;
+        this.reader = reader;
+    }
+
+    /** A role that has no shape on one side is not compared. */
+    public static TypeComparison of(TypeShape written, TypeShape reader) {
+        TypeComparison all =
+                new TypeComparison(TypeGraph.parse(written.text()), TypeGraph.parse(reader.text()));
+        for (String role : all.written.roles().keySet()) {
+            if (all.reader.roles().containsKey(role)) {
+                all.compare(role, TypeGraph.ROOT, TypeGraph.ROOT, role);
+            }
+        }
+        return all;
+    }
+
+    /** A type that several roles share has its gaps in each of them. */
+    public List<Gap> gaps() {
+        return List.copyOf(gaps);
+    }
+
+    /** The reader's name of each written member that it reads. */
+    public SortedMap<String, String> counterparts() {
+        return new TreeMap<>(counterparts);
+    }
+
+    private void compare(String role, String owner, String readersOwner, String member) {
+        Type type = written.types().get(owner);
+        String from = type.members().get(member);
+        String to = reader.types().get(readersOwner).members().get(member);
+        if (to == null || !reads(from, to)) {
+            Optional<String> read = Optional.ofNullable(to).map(name -> label(reader, name));
+            gaps.add(new Gap(role, type.form(), owner, member, label(written, from), read));
+            return;
+        }
+        counterparts.put(owner + "." + member, readersOwner + "." + member);
+        boolean nested = written.types().containsKey(from) && reader.types().containsKey(to);
+        if (!nested || !seen.add(role + " " + from + " " + to)) return;
+        for (Map.Entry<String, String> each : written.types().get(from).members().entrySet()) {
+            compare(role, from, to, each.getKey());
+        }
+    }
+
+    /** Leaves the members of the two types aside. */
+    private boolean reads(String from, String to) {
+        if (from.equals(TypeGraph.CUSTOM) || to.equals(TypeGraph.CUSTOM)) return true;
+        Type one = written.types().get(from);
+        Type other = reader.types().get(to);
+        if (one != null || other != null) {
+            return one != null && other != null && one.form() == other.form();
+        }
+        for (List<String> sizes : WIDENING) {
+            if (sizes.contains(from)) return sizes.indexOf(from) <= sizes.indexOf(to);
+        }
+        return from.equals(to);
+    }
+
+    private static String label(TypeGraph graph, String name) {
+        Type type = graph.types().get(name);
+        if (type == null) return name;
+        return name.contains("[")
+                ? "a " + type.form().label()
+                : "the " + type.form().label() + " " + name;
+    }
+}

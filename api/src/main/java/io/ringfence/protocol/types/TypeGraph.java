@@ -1,0 +1,111 @@
+package io.ringfence.protocol.types;
+
+import java.util.Collections;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Types by their names. The names of members are those in the JSON. The names of types only connect
+ * the graph, so renaming a class changes nothing unless it is a kind. A name without an entry, such
+ * as {@code int}, is a plain value. The text is stored, so its form must stay readable:
+ *
+ * <pre>
+ * Event choice
+ *  Added Added
+ * Added record
+ *  item java.lang.String
+ *  tags Added.tags[]
+ * </pre>
+ */
+public record TypeGraph(SortedMap<String, Type> types) {
+    /** The record whose fields are the commands, events, replies and state that have a shape. */
+    public static final String ROOT = "@";
+
+    /** A value whose JSON a Jackson module or an annotation defines. It matches any type. */
+    public static final String CUSTOM = "?";
+
+    /** The members of containers. */
+    public static final String KEY = "key";
+
+    public static final String VALUE = "value";
+
+    /** What the members of a type are. */
+    public enum Form {
+        RECORD("field"),
+        CHOICE("kind"),
+        ENUM("constant"),
+        LIST("content"),
+        SET("content"),
+        MAP("content");
+
+        private final String member;
+
+        Form(String member) {
+            this.member = member;
+        }
+
+        public String member() {
+            return member;
+        }
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * One type of the graph.
+     *
+     * @param members the name of each member's type
+     */
+    public record Type(Form form, SortedMap<String, String> members) {}
+
+    public static TypeGraph parse(String text) {
+        SortedMap<String, Type> types = new TreeMap<>();
+        Type type = null;
+        for (String line : text.lines().toList()) {
+            String[] words = line.split(" ", -1);
+            if (line.startsWith(" ")) {
+                type.members().put(unescaped(words[1]), unescaped(words[2]));
+            } else {
+                type = new Type(Form.valueOf(words[1].toUpperCase(Locale.ROOT)), new TreeMap<>());
+                types.put(unescaped(words[0]), type);
+            }
+        }
+        return new TypeGraph(types);
+    }
+
+    public String text() {
+        StringBuilder text = new StringBuilder();
+        types.forEach(
+                (name, type) -> {
+                    text.append(escaped(name) + " " + type.form().label() + "\n");
+                    type.members()
+                            .forEach(
+                                    (m, of) ->
+                                            text.append(
+                                                    " " + escaped(m) + " " + escaped(of) + "\n"));
+                });
+        return text.toString();
+    }
+
+    /** The type of each role that has a shape. */
+    public SortedMap<String, String> roles() {
+        return types.containsKey(ROOT) ? types.get(ROOT).members() : Collections.emptySortedMap();
+    }
+
+    private static String escaped(String name) {
+        return name.replace("%", "%25")
+                .replace(" ", "%20")
+                .replace("\n", "%0A")
+                .replace("\r", "%0D");
+    }
+
+    private static String unescaped(String name) {
+        return name.replace("%0D", "\r")
+                .replace("%0A", "\n")
+                .replace("%20", " ")
+                .replace("%25", "%");
+    }
+}

@@ -1,0 +1,179 @@
+package io.ringfence.internal.context;
+
+import com.typesafe.config.Config;
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.MappedSnapshots;
+import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.api.internal.codec.TypeGate;
+import io.ringfence.protocol.Program;
+import io.ringfence.protocol.message.Local.GroupRelease;
+import io.ringfence.protocol.types.TypeReaders;
+import io.ringfence.protocol.types.TypeShape;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** The release that this node runs, and the shape in its replica's log (ADR 0072). Thread-safe. */
+public final class GroupTypes {
+    private static final String ACTIVATION = "ringfence.activation";
+
+    private record Stored(TypeShape shape, TypeGate gate) {}
+
+    private final Program program;
+    private final ReleaseTypes release;
+
+    /** The types of the replica's data: those of the release, except in a placement table. */
+    private final ReleaseTypes data;
+
+    private final Optional<Supplier<GroupRelease>> group;
+    private final CompletableFuture<String> refusal = new CompletableFuture<>();
+    private final CompletableFuture<Void> checked = new CompletableFuture<>();
+    private volatile Stored stored;
+
+    private GroupTypes(
+            Program program,
+            ReleaseTypes release,
+            ReleaseTypes data,
+            Optional<Supplier<GroupRelease>> group) {
+        this.program = program;
+        this.release = release;
+        this.data = data;
+        this.group = group;
+        this.stored = new Stored(TypeShape.NONE, data.gate(List.of()));
+    }
+
+    /** For a replica that reports nothing. */
+    public static GroupTypes none() {
+        return new GroupTypes(
+                Program.VOTER, ReleaseTypes.NONE, ReleaseTypes.NONE, Optional.empty());
+    }
+
+    public static GroupTypes of(StateMachine<?, ?, ?> machine, boolean manual) {
+        ReleaseTypes types = ReleaseTypes.of(machine);
+        Program program =
+                new Program(
+                        false, machine.version(), MachineFormats.HIGHEST, types.shape(), manual);
+        return new GroupTypes(program, types, types, Optional.empty());
+    }
+
+    /** The table has a replica on every node, so it activates the release for all partitions. */
+    public GroupTypes forTable() {
+        return new GroupTypes(program, release, ReleaseTypes.NONE, Optional.empty());
+    }
+
+    public GroupTypes forPartition(Supplier<GroupRelease> activated) {
+        return new GroupTypes(program, release, release, Optional.of(activated));
+    }
+
+    /** Throws {@link IllegalArgumentException} for an invalid setting. */
+    public static boolean isManual(Config config) {
+        String value = config.getString(ACTIVATION);
+        if (value.equals("manual") || value.equals("automatic")) return value.equals("manual");
+        throw new IllegalArgumentException(
+                ACTIVATION + " is '" + value + "', but must be automatic or manual");
+    }
+
+    /** What the replica reports to its leader. */
+    public Program program(boolean reader) {
+        return new Program(
+                reader, program.version(), program.format(), program.shape(), program.manual());
+    }
+
+    /** What the whole group has activated; empty unless the replica belongs to a partition. */
+    public Optional<GroupRelease> groupRelease() {
+        return group.map(Supplier::get);
+    }
+
+    /** The newest shape in the replica's log. */
+    public TypeShape stored() {
+        return stored.shape();
+    }
+
+    /** Whether this release can read the data of a group with that shape. */
+    public boolean reads(TypeShape shape) {
+        return release.refusals(shape).isEmpty();
+    }
+
+    /** The replica's log has that shape now. Returns false if the release is refused. */
+    @SuppressWarnings("ReferenceEquality") // each write passes here, and the log keeps its instance
+    public boolean follow(TypeShape shape) {
+        if (shape != stored.shape()) {
+            stored = new Stored(shape, data.gate(List.of(shape)));
+            List<String> reasons = release.refusals(shape);
+            if (!reasons.isEmpty()) refuse(String.join("; ", reasons));
+        }
+        checked.complete(null);
+        return !refusal.isDone();
+    }
+
+    /** Refuses the release, and returns true, if it may have retired what it cannot decode. */
+    public boolean refusesUnreadable(String what) {
+        if (release.retired().isEmpty()) return false;
+        refuse(
+                what
+                        + ". If a name in retired() is still stored, go back to the previous"
+                        + " release, and follow \"Retiring a name\" in docs/use/releases.md");
+        return true;
+    }
+
+    private void refuse(String why) {
+        refusal.complete(
+                "this release is refused, because it cannot read what the group may have stored: "
+                        + why);
+    }
+
+    /** Completes with the reason if the replica has to stop, at its start or later. */
+    public CompletionStage<String> refusal() {
+        return refusal;
+    }
+
+    /** The replica has stopped, so nothing waits for it to read its journal. */
+    public void stopped() {
+        checked.complete(null);
+    }
+
+    /** Completes once the replica has read its journal, with the reason if it is refused. */
+    public CompletionStage<Optional<String>> verdict() {
+        if (program.shape().isEmpty()) return CompletableFuture.completedFuture(Optional.empty());
+        return checked.thenApply(done -> Optional.ofNullable(refusal.getNow(null)));
+    }
+
+    /** What a leader with those readers may commit. */
+    public TypeLimits limits(TypeReaders readers) {
+        return new TypeLimits(readers, data.gate(readers.shapes()));
+    }
+
+    /** Why the reply to a query has to wait for the upgrade. */
+    public Optional<String> unreadableReply(Object reply) {
+        return stored.gate()
+                .unreadable(ReleaseTypes.REPLIES, reply)
+                .map(
+                        what ->
+                                "the reply has "
+                                        + what
+                                        + ", which not all nodes can read yet: ringfence status"
+                                        + " names the nodes");
+    }
+
+    /** Throws {@link IllegalStateException} if another node could not read the state's snapshot. */
+    public <S> void requireReadable(SnapshotCodec<S> codec, S state) {
+        TypeGate gate = stored.gate();
+        if (gate.isOpen(ReleaseTypes.STATE)) return;
+        Object written =
+                codec instanceof MappedSnapshots<S, ?> mapped
+                        ? mapped.stored().apply(state)
+                        : state;
+        Optional<String> what = gate.unreadable(ReleaseTypes.STATE, written);
+        if (what.isEmpty()) return;
+        throw new IllegalStateException(
+                "the state has "
+                        + what.get()
+                        + ", which the previous release cannot read, so this replica takes no"
+                        + " snapshot until its release is active. Finish the rollout, or roll it"
+                        + " back");
+    }
+}

@@ -1,0 +1,64 @@
+package io.ringfence.protocol.leader;
+
+import io.ringfence.protocol.Program;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.log.SpeculativeState;
+import io.ringfence.protocol.message.Local.GroupRelease;
+import io.ringfence.protocol.types.TypeReaders;
+import io.ringfence.protocol.types.TypeShape;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Keeps the leader's decisions readable for all members while releases differ (ADR 0072). */
+final class LeaderTypes {
+    private LeaderTypes() {}
+
+    /** Runs at each tick and handshake, so that a command need not look at the members. */
+    @SuppressWarnings("ReferenceEquality") // a change gives another instance
+    static void updateReaders(LeaderStep step) {
+        SpeculativeState ahead = step.replication().ahead().orElse(null);
+        if (ahead == null) return;
+        SpeculativeState limited = ahead.readBy(readers(step));
+        if (limited != ahead) step.become(step.replication().with(limited));
+    }
+
+    /**
+     * The active shape stands for the members that are down, and for any release to which a node
+     * may be rolled back. A member's own shape counts too, because it may have retired a name.
+     */
+    private static TypeReaders readers(LeaderStep step) {
+        TypeShape own = LeaderVersions.own(step).shape();
+        List<TypeShape> shapes = new ArrayList<>();
+        shapes.add(step.replication().log().shape());
+        for (ReplicaId member : step.members().all()) {
+            TypeShape reported = LeaderVersions.reported(step, member).shape();
+            if (shapes.stream().noneMatch(reported::hasTypesOf)) shapes.add(reported);
+        }
+        shapes.removeIf(each -> each.isEmpty() || each.hasTypesOf(own));
+        return new TypeReaders(
+                List.copyOf(shapes),
+                remedy(step),
+                LeaderVersions.members(step, p -> p.shape().hasTypesOf(own)));
+    }
+
+    /** The members, or all nodes of a partitioned group, that are down or run another release. */
+    static List<String> behind(LeaderStep step) {
+        Program own = LeaderVersions.own(step);
+        return step.state()
+                .groupRelease()
+                .map(GroupRelease::behind)
+                .orElseGet(() -> LeaderVersions.members(step, p -> !p.isSameRelease(own)));
+    }
+
+    /** What has to happen before the leader's release is active. */
+    static String remedy(LeaderStep step) {
+        List<String> behind = behind(step);
+        boolean manual = LeaderVersions.isManual(step);
+        if (behind.isEmpty()) return manual ? "run ringfence activate" : "it is being activated";
+        return "start the release of "
+                + step.localReplica()
+                + " on "
+                + String.join(", ", behind)
+                + (manual ? ", and run ringfence activate" : "");
+    }
+}
