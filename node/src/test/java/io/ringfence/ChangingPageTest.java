@@ -21,16 +21,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes are replaced one by one, by the releases that {@code docs/use/state-machines.md}
- * shows: each example has a group of its own.
+ * Three nodes are replaced one by one, by the releases that {@code docs/use/releases.md} shows:
+ * each example has a group of its own.
  */
 @Tag("ci")
 class ChangingPageTest {
-    private static final String PAGE = "state-machines.md";
+    private static final String PAGE = "releases.md";
+    private static final String MACHINES = "state-machines.md";
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final List<String> COUNTERS = List.of("counter-rule", "counter-kind");
-    private static final List<String> STOCKS =
-            List.of("rule", "command", "event-component", "reply-component", "event");
+    private static final List<String> STOCKS = List.of("rule", "field");
+
+    private static final String COUNTED = "{'Add':{'item':'tea','pieces':7,'counted':true}}";
 
     @TempDir Path root;
 
@@ -52,27 +54,24 @@ class ChangingPageTest {
                 new DocumentedRelease(
                         "stock.Stock", block("tutorial.md", "The state machine", "java"));
         DocumentedRelease stock = first.changed(block("tutorial.md", "The second release", "diff"));
-        add("rule", stock, stock, "Another rule");
-        add("command", stock, stock, "A new command");
-        DocumentedRelease second = stock.changed(block(PAGE, "Raising the version", "diff"));
-        add("event-component", stock, second, "A field of an event");
-        add("reply-component", stock, second, "A field of a reply");
-        add("event", stock, second, "A new event");
+        add("rule", first, stock);
+        add("field", stock, stock.changed(block(PAGE, "Adding a name", "diff")));
         String imports = "import io.ringfence.api.*;\n\n";
         DocumentedRelease counter =
-                new DocumentedRelease("Counter", imports + block(PAGE, "A `StateMachine`", "java"));
-        add("counter-rule", counter, counter, "Another rule in a `StateMachine`");
-        add("counter-kind", counter, counter, "From `StateMachine` to `EventSourced`");
+                new DocumentedRelease(
+                        "Counter", imports + block(MACHINES, "A `StateMachine`", "java"));
+        add("counter-rule", counter, counter.changed(block(PAGE, "A change of meaning", "diff")));
+        String conversion = block(MACHINES, "From `StateMachine` to `EventSourced`", "diff");
+        add("counter-kind", counter, counter.changed(conversion));
     }
 
     private static String block(String page, String heading, String language) throws IOException {
         return DocumentedRelease.blocks(page, heading, language).get(0);
     }
 
-    private void add(String group, DocumentedRelease before, DocumentedRelease base, String heading)
-            throws IOException {
+    private void add(String group, DocumentedRelease before, DocumentedRelease after) {
         earlier.put(group, before);
-        later.put(group, base.changed(block(PAGE, heading, "diff")));
+        later.put(group, after);
     }
 
     @AfterEach
@@ -169,7 +168,9 @@ class ChangingPageTest {
         }
 
         replace("r3", "r1", later);
-        assertThat(submit("r3", "command", "{'Clear':{'item':'tea'}}")).contains("'Clear'");
+        assertThat(submit("r3", "field", COUNTED))
+                .contains("waiting for an upgrade", "counted", "r1, r2");
+        assertThat(submit("r3", "field", "{'Add':{'item':'tea'}}")).isEqualTo("{'pieces':4}");
         replace("r2", "r1", later);
         replace("r1", "r2", later);
         for (String group : STOCKS) {
@@ -186,13 +187,9 @@ class ChangingPageTest {
 
     /** The examples do what the page says, once every member knows them. */
     private void checkLater() {
-        awaitReply("rule", "{'Reserve':{'item':'tea'}}", "kept for urgent orders");
-        awaitReply("command", "{'Clear':{'item':'tea'}}", "{}");
-        String counted = "{'Add':{'item':'tea','pieces':7,'counted':true}}";
-        awaitReply("event-component", counted, "{'pieces':7}");
-        awaitReply("reply-component", "{'Reserve':{'item':'tea'}}", "{'few':true,'pieces':4}");
-        awaitReply("event", "{'Close':{'closed':true}}", "{}");
-        awaitReply("event", "{'Reserve':{'item':'tea'}}", "closed");
+        awaitReply("rule", "{'Reserve':{'item':'tea','pieces':2}}", "kept for urgent orders");
+        awaitReply("rule", "{'Reserve':{'item':'tea','urgent':true}}", "{'pieces':4}");
+        awaitReply("field", COUNTED, "{'pieces':7}");
         awaitReply("counter-rule", "{'Add':{'amount':120}}", "at most 100 at once");
         awaitReply("counter-kind", "{'Add':{}}", "120");
     }
@@ -201,25 +198,21 @@ class ChangingPageTest {
         await(() -> assertThat(submit("r1", group, command)).contains(reply));
     }
 
-    /** An earlier release continues if it understands the data, and reports it otherwise. */
+    /** An earlier release is refused for its types, and halts at a later version. */
     private void checkEarlier(String replica) {
-        for (String group : List.of("rule", "command")) {
-            long last = status("r1", group).commitIndex();
-            // An election may add an entry meanwhile.
+        for (String group : STOCKS) {
+            GroupHandle<Object, Object> handle = nodes.get(replica).groups().get(group);
             await(
                     () ->
-                            assertThat(status(replica, group).appliedIndex())
-                                    .isGreaterThanOrEqualTo(last));
+                            assertThat(handle.serving().toString())
+                                    .contains("this release is refused", "was removed or renamed"));
         }
-        for (String group :
-                List.of("event", "event-component", "reply-component", "counter-rule")) {
-            await(
-                    () ->
-                            assertThat(halted(replica, group))
-                                    .contains("this release knows up to version 1"));
-        }
+        await(
+                () ->
+                        assertThat(halted(replica, "counter-rule"))
+                                .contains("this release knows up to version 1"));
         await(() -> assertThat(halted(replica, "counter-kind")).contains("it contains events"));
-        assertThat(submit(replica, "event", "{'Read':{'item':'tea'}}")).isEqualTo("{'pieces':4}");
+        assertThat(submit("r1", "field", "{'Read':{'item':'tea'}}")).isEqualTo("{'pieces':7}");
     }
 
     private String halted(String replica, String group) {

@@ -77,7 +77,7 @@ class TutorialIT {
 
     /** The page on changes shows how the project's test finds this mistake. */
     private static void makeMistake(TutorialProject project) throws IOException {
-        TutorialPage page = TutorialPage.read("state-machines.md", Map.of());
+        TutorialPage page = TutorialPage.read("releases.md", Map.of());
         page.takeOnly("## A test finds mistakes");
         project.change(page.takeChanges());
         assertThat(project.buildExpectingFailure("mvn test").lines().toList())

@@ -211,6 +211,7 @@ final class ConcurrentDelivery<E, C> {
             // No fault of the event, so it uses up no attempt.
             pause(delivery, Duration.ofMillis(overloaded.retryAfterMillis()));
         } else if (rejection instanceof Rejection.Overloaded early && early.awaitsUpgrade()) {
+            deliveries.holdUp(delivery);
             effects.failed(
                     outbox.name(),
                     Math.max(1, delivery.failures),

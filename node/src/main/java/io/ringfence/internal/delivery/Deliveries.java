@@ -26,6 +26,9 @@ final class Deliveries {
         private final Object key;
         int failures;
 
+        /** Whether it has failed, or has had to wait for an upgrade. */
+        private boolean heldUp;
+
         /** Present once the handler has returned or is given up. */
         Optional<Acknowledgement> acknowledgement = Optional.empty();
 
@@ -73,10 +76,16 @@ final class Deliveries {
     }
 
     void countFailure(Delivery delivery) {
-        if (delivery.failures++ == 0) failing++;
+        delivery.failures++;
+        holdUp(delivery);
     }
 
-    /** Whether an event waits that has failed. */
+    void holdUp(Delivery delivery) {
+        if (!delivery.heldUp) failing++;
+        delivery.heldUp = true;
+    }
+
+    /** Whether an event waits that was held up. */
     boolean isFailing() {
         return failing > 0;
     }
@@ -97,7 +106,7 @@ final class Deliveries {
         all.remove(delivery.id());
         ready.remove(delivery);
         paused.remove(delivery);
-        if (delivery.failures > 0) failing--;
+        if (delivery.heldUp) failing--;
         Deque<Delivery> line = byKey.get(delivery.key);
         boolean first = line.getFirst().equals(delivery);
         line.remove(delivery);
