@@ -66,20 +66,18 @@ final class LeaderVersions {
                 false);
     }
 
-    /** A node that was rolled back after the activation is left to a leader that was not. */
+    /**
+     * The leader's node may be behind in the group's log, so a partition that has a shape moves
+     * only to the leader's own. A node that was rolled back leaves the activation to another
+     * leader.
+     */
     private static Program followed(LeaderStep step, GroupRelease group) {
         Program own = own(step);
         if (own.version() < group.version() || own.format() < group.format()) return Program.VOTER;
-        // After a restore the partition may have an older shape than the group has ever had.
-        boolean upgrades =
-                own.shape().hasTypesOf(group.shape())
-                        && !step.replication().log().shape().isEmpty();
-        return new Program(
-                false,
-                group.version(),
-                group.format(),
-                upgrades ? own.shape() : group.shape(),
-                false);
+        TypeShape shape = step.replication().log().shape();
+        if (shape.isEmpty()) shape = group.shape();
+        else if (own.shape().hasTypesOf(group.shape())) shape = own.shape();
+        return new Program(false, group.version(), group.format(), shape, false);
     }
 
     /** A new group has no earlier release to go back to, and a partition follows its group. */

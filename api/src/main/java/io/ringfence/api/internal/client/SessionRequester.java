@@ -24,12 +24,12 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     private static final Duration OPEN_TIMEOUT = Duration.ofDays(1);
 
     private static final long RETRY_MILLIS = 50;
-    private static final Duration UPGRADE_POLL = Duration.ofMillis(250);
 
     /** Equal only to itself, like its stage. */
     private record Waiting(CompletableFuture<Outcome<OpenedSession>> open, long bytes) {}
 
     private final Requester<C, R> requester;
+    private final UpgradeWaits upgrade;
 
     /** In the order of their numbers. */
     private final Set<Long> outstanding = new LinkedHashSet<>();
@@ -51,6 +51,7 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
      */
     public SessionRequester(Requester<C, R> requester, long waitingBytesMax) {
         this.requester = requester;
+        this.upgrade = new UpgradeWaits(requester.callbacks());
         this.waitingBytesMax = waitingBytesMax;
     }
 
@@ -209,28 +210,20 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                 .thenCompose(
                         outcome -> {
                             onOutcome(session, outcome);
-                            if (!awaitsUpgrade(outcome, deadline)) {
+                            if (!(outcome instanceof Outcome.Rejected<R> o
+                                    && o.rejection().awaitsUpgrade())) {
                                 return CompletableFuture.completedFuture(outcome);
                             }
-                            return pause().thenCompose(
-                                            over -> send(open, command, metadata, deadline));
+                            return upgrade.pause(deadline)
+                                    .thenCompose(
+                                            again ->
+                                                    again
+                                                            ? send(
+                                                                    open, command, metadata,
+                                                                    deadline)
+                                                            : CompletableFuture.completedFuture(
+                                                                    outcome));
                         });
-    }
-
-    /**
-     * Such a command was certainly not applied, so it is sent again under a new number. If it kept
-     * its number, it would hold up all commands of the session that are too far ahead of that.
-     */
-    private static boolean awaitsUpgrade(Outcome<?> outcome, Deadline deadline) {
-        return outcome instanceof Outcome.Rejected<?> rejected
-                && rejected.rejection().awaitsUpgrade()
-                && deadline.left().compareTo(UPGRADE_POLL.multipliedBy(3)) > 0;
-    }
-
-    private CompletionStage<Boolean> pause() {
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        requester.callbacks().completeAfter(over, true, UPGRADE_POLL.toNanos());
-        return over;
     }
 
     /** Empty when as many are outstanding as the replicas remember. */
