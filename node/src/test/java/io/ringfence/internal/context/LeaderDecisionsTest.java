@@ -3,11 +3,11 @@ package io.ringfence.internal.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.KeyExpiry;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.Content;
@@ -55,13 +55,13 @@ class LeaderDecisionsTest {
         assertThat(
                         LeaderDecisions.of("group", AtomicCounter.machine(), GroupEffects.none())
                                 .format())
-                .isEqualTo(SteadyTime.FORMAT);
+                .isEqualTo(MachineFormats.HIGHEST);
         assertThat(LeaderDecisions.of("group", Suite.machine(), GroupEffects.none()).format())
-                .isEqualTo(SteadyTime.FORMAT);
+                .isEqualTo(MachineFormats.HIGHEST);
         assertThat(
                         LeaderDecisions.of("group", new KeyExpiry().machine(), GroupEffects.none())
                                 .format())
-                .isEqualTo(SteadyTime.FORMAT);
+                .isEqualTo(MachineFormats.HIGHEST);
     }
 
     @Test
