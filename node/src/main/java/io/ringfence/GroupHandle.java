@@ -142,6 +142,20 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     CompletionStage<Outcome<EntryId>> transfer(String to, Duration within);
 
     /**
+     * Activates the state machine version, the types and the data format of the release that all
+     * members run. A group with {@code ringfence.activation = manual} waits for this. Afterwards no
+     * node can be rolled back. {@code Done} names a committed entry at which the release is active,
+     * also if it was active before, so the call can be repeated. The outcome is {@code
+     * Rejected(Failed)} with their names if members are down or run another release. Never
+     * completes exceptionally.
+     *
+     * @param within at most a day
+     */
+    default CompletionStage<Outcome<EntryId>> activate(Duration within) {
+        return Requester.rejected(new Rejection.BadRequest("this handle cannot activate releases"));
+    }
+
+    /**
      * The members of the group. {@code Done} names the entry that changed them last, 0/0 when they
      * never changed. Waits like {@link #query}. Never completes exceptionally.
      *

@@ -215,6 +215,15 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
         return each(end, (node, p) -> node.mark(p, end.left()));
     }
 
+    /**
+     * Like {@link GroupHandle#activate}, for the release that all nodes run. Each partition follows
+     * a moment later.
+     */
+    public CompletionStage<Outcome<EntryId>> activate(Duration within) {
+        Deadline end = Deadline.after(within);
+        return table.request(end, handle -> handle.activate(end.left()));
+    }
+
     private CompletionStage<List<Outcome<Long>>> change(OutboxChange change, Duration within) {
         Deadline end = Deadline.after(within);
         Function<Map<String, Long>, Long> sum = all -> all.values().stream().reduce(0L, Long::sum);

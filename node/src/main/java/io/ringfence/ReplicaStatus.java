@@ -76,7 +76,7 @@ public record ReplicaStatus(
         return ReplicaRole.of(role);
     }
 
-    /** Its state machine versions and data formats; empty if never reported. */
+    /** Its release, and the one that is active; empty if never reported. */
     public Optional<VersionStatus> versions() {
         return rules.map(
                 r ->
@@ -86,7 +86,10 @@ public record ReplicaStatus(
                                 r.oldest(),
                                 r.halted(),
                                 r.knownFormat(),
-                                r.format()));
+                                r.format(),
+                                r.knownShape(),
+                                r.shape(),
+                                r.manual()));
     }
 
     /** How full its node's heap is; empty if the node did not respond, or runs an earlier build. */

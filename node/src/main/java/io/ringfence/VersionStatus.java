@@ -4,7 +4,8 @@ import io.ringfence.api.StateMachine;
 import java.util.Optional;
 
 /**
- * The state machine versions of one replica: {@link StateMachine#version}.
+ * The release of one replica, and the one that is active: the {@link StateMachine#version}, the
+ * data format, and the shape of the types.
  *
  * @param known the version that the replica's release supports
  * @param version the active version according to its log; 0 until all members have reported a
@@ -14,6 +15,29 @@ import java.util.Optional;
  * @param knownFormat the highest data format that the replica reports. It is 0 for a build that is
  *     older than data formats, and for a built-in state machine on a build before format 3
  * @param format the active data format, as the replica's log says
+ * @param knownShape the id of the shape of its release's types. It is empty for codecs of your own,
+ *     and for a build before data format 4
+ * @param shape the id of the active shape, as the replica's log says; empty if there is none
+ * @param manual whether its node has {@code ringfence.activation = manual}
  */
 public record VersionStatus(
-        int known, int version, int oldest, Optional<String> halted, int knownFormat, int format) {}
+        int known,
+        int version,
+        int oldest,
+        Optional<String> halted,
+        int knownFormat,
+        int format,
+        String knownShape,
+        String shape,
+        boolean manual) {
+    /** Creates the status of a replica without shapes. */
+    public VersionStatus(
+            int known,
+            int version,
+            int oldest,
+            Optional<String> halted,
+            int knownFormat,
+            int format) {
+        this(known, version, oldest, halted, knownFormat, format, "", "", false);
+    }
+}

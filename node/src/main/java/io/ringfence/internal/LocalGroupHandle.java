@@ -218,6 +218,15 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     }
 
     @Override
+    public CompletionStage<Outcome<EntryId>> activate(Duration within) {
+        if (!shared.isPartition()) return requester.requestRaw(ClientRequest.Kind.ACTIVATE, within);
+        return Requester.rejected(
+                new Rejection.BadRequest(
+                        "a release is activated for all partitions at once: name the group, and no"
+                            + " partition"));
+    }
+
+    @Override
     public CompletionStage<Outcome<Members>> members(Duration within) {
         return membersRequest(ClientRequest.Kind.MEMBERS, Payload.EMPTY, within);
     }

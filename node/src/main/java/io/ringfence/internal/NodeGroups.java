@@ -35,6 +35,7 @@ import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.HostedGroups;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
+import io.ringfence.internal.context.ReleaseGauges;
 import io.ringfence.internal.context.StateGauges;
 import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.context.TypeProblems;
@@ -324,6 +325,8 @@ public final class NodeGroups {
         PublishedState published = new PublishedState(laterCommands);
         MeterFactory meters = own.with("group", roster.group());
         StateGauges.register(meters, published);
+        // A partition follows its group.
+        if (peers.isEmpty()) ReleaseGauges.register(meters, published, types.program(false));
         GroupMetrics metrics = GroupMetrics.of(meters, roster.group());
         Timers timers = reachability.timers().withWallAhead(settings.clockOffset());
         LongSupplier timeMillis = () -> published.timeMillis(timers.moment());

@@ -61,6 +61,7 @@ final class CommandTree {
                     Map.entry("status", StatusCommand.class),
                     Map.entry("health", GroupCommands.Health.class),
                     Map.entry("snapshot", GroupCommands.Snapshot.class),
+                    Map.entry("activate", GroupCommands.Activate.class),
                     Map.entry("backup", BackupCommand.class),
                     Map.entry("restore", RecoveryCommands.Restore.class),
                     Map.entry("export", KeyFiles.Export.class),

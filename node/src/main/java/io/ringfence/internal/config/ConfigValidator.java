@@ -34,6 +34,7 @@ public final class ConfigValidator {
         configValidator.leader();
         configValidator.frame();
         configValidator.chunkStore();
+        configValidator.activation();
         SkippedSnapshots.isOn(config); // Throws for an invalid value.
         HeapMarks.of(config, Runtime.getRuntime().maxMemory()); // So does this.
         MemoryBudget.of(config, () -> 1); // So does this.
@@ -42,6 +43,13 @@ public final class ConfigValidator {
 
     private void rejectIf(boolean invalid, String message) {
         if (invalid) problems.add(message);
+    }
+
+    private void activation() {
+        String value = config.getString("ringfence.activation");
+        rejectIf(
+                !value.equals("automatic") && !value.equals("manual"),
+                "ringfence.activation is '" + value + "', but must be automatic or manual");
     }
 
     private void cluster() {

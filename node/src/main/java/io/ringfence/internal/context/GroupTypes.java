@@ -69,12 +69,8 @@ public final class GroupTypes {
         return new GroupTypes(program, release, release, Optional.of(activated));
     }
 
-    /** Throws {@link IllegalArgumentException} for an invalid setting. */
     public static boolean isManual(Config config) {
-        String value = config.getString(ACTIVATION);
-        if (value.equals("manual") || value.equals("automatic")) return value.equals("manual");
-        throw new IllegalArgumentException(
-                ACTIVATION + " is '" + value + "', but must be automatic or manual");
+        return config.getString(ACTIVATION).equals("manual");
     }
 
     /** What the replica reports to its leader. */

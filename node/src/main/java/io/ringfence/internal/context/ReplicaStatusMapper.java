@@ -12,6 +12,7 @@ import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.NamedMembers;
+import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
@@ -100,13 +101,17 @@ public final class ReplicaStatusMapper {
 
     @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private RulesStatus versions(ReplicaState s, VolatileState volatileState) {
+        Program own = shared.decisions().types().program(false);
         return new RulesStatus(
-                shared.decisions().version(),
+                own.version(),
                 s.log().version(),
                 s.log().origin().version(),
                 volatileState.halted(),
-                shared.decisions().format(),
-                s.log().format());
+                own.format(),
+                s.log().format(),
+                own.shape().id(),
+                s.log().shape().id(),
+                own.manual());
     }
 
     private static NamedMembers members(ReplicaState s, Founding founding) {

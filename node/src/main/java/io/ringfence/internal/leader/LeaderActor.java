@@ -189,6 +189,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 .onMessage(Submit.class, this::take)
                 .onMessage(OpenSession.class, this::take)
                 .onMessage(TakeSnapshot.class, this::take)
+                .onMessage(LeaderMessage.Activate.class, this::take)
                 .onMessage(ChangeMembers.class, this::take)
                 .onMessage(LeaderMessage.Acknowledge.class, this::take)
                 .onMessage(Promote.class, this::onPromote)

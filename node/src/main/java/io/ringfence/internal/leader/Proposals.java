@@ -32,6 +32,7 @@ final class Proposals {
         }
         if (request instanceof LeaderMessage.Confirm) return new Local.Read(number);
         if (request instanceof LeaderMessage.TakeSnapshot) return new Local.MarkSnapshot(number);
+        if (request instanceof LeaderMessage.Activate) return new Local.Activate(number);
         if (request instanceof LeaderMessage.ChangeMembers m) {
             return m.change().size() == 0
                     ? new Local.Read(number)

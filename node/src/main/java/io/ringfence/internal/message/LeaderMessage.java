@@ -41,6 +41,9 @@ public interface LeaderMessage {
     /** Have every replica take a snapshot at the same entry, and return that entry. */
     record TakeSnapshot(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 
+    /** Activate the release that all members run, and return an entry at which it is active. */
+    record Activate(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
+
     /** Start a new epoch, and return its no-op entry. */
     record Promote(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 

@@ -41,14 +41,15 @@ public interface RouterMessage {
             ActorRef<LeaderMessage> leader,
             boolean acceptsBatches,
             boolean draining,
-            boolean supportsMemberChanges)
+            boolean supportsMemberChanges,
+            boolean supportsActivation)
             implements RouterMessage, Wire {
         public ServingChanged(
                 Term epoch,
                 ServingState serving,
                 ActorRef<LeaderMessage> leader,
                 boolean lastCall) {
-            this(epoch, serving, leader, true, lastCall, true);
+            this(epoch, serving, leader, true, lastCall, true, true);
         }
     }
 

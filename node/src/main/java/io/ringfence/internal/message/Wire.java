@@ -3,6 +3,7 @@ package io.ringfence.internal.message;
 /** A message between nodes. {@link WireSerializer} has a format for each. */
 sealed interface Wire
         permits LeaderMessage.Acknowledge,
+                LeaderMessage.Activate,
                 LeaderMessage.Answered,
                 LeaderMessage.Batch,
                 LeaderMessage.ChangeMembers,

@@ -47,6 +47,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
             Map.ofEntries(
                     entry(Answered.class, "W1:Answered"),
                     entry(LeaderMessage.Acknowledge.class, "W1:Acknowledge"),
+                    entry(LeaderMessage.Activate.class, "W1:Activate"),
                     entry(LeaderMessage.Batch.class, "W1:Bundle"),
                     entry(LeaderMessage.ChangeMembers.class, "W1:ChangeMembers"),
                     entry(LeaderMessage.Confirm.class, "W1:Confirm"),
@@ -116,6 +117,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         }
         if (message instanceof LeaderMessage.OpenSession m) return order(m.id(), m.replyTo());
         if (message instanceof LeaderMessage.TakeSnapshot m) return order(m.id(), m.replyTo());
+        if (message instanceof LeaderMessage.Activate m) return order(m.id(), m.replyTo());
         if (message instanceof LeaderMessage.Promote m) return order(m.id(), m.replyTo());
         if (message instanceof LeaderMessage.StepDown m) return order(m.id(), m.replyTo());
         if (message instanceof LeaderMessage.Confirm m) return order(m.id(), m.replyTo());
@@ -197,6 +199,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     order(WireProto.Order.parseFrom(bytes), LeaderMessage.OpenSession::new);
             case "W1:Mark" ->
                     order(WireProto.Order.parseFrom(bytes), LeaderMessage.TakeSnapshot::new);
+            case "W1:Activate" ->
+                    order(WireProto.Order.parseFrom(bytes), LeaderMessage.Activate::new);
             case "W1:Promote" ->
                     order(WireProto.Order.parseFrom(bytes), LeaderMessage.Promote::new);
             case "W1:StepDown" ->
@@ -369,6 +373,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 .setBundlesInOrder(m.acceptsBatches())
                 .setLastCall(m.draining())
                 .setChangesMembers(m.supportsMemberChanges())
+                .setActivates(m.supportsActivation())
                 .build();
     }
 
@@ -380,7 +385,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 refs.ref(r.getLeader()),
                 r.getTakesBundles() && r.getBundlesInOrder(),
                 r.getLastCall(),
-                r.getChangesMembers());
+                r.getChangesMembers(),
+                r.getActivates());
     }
 
     private WireProto.Transfer record(LeadershipTransferMessage.Transfer m) {

@@ -204,7 +204,10 @@ final class WireValues {
                         .setVersion(s.version())
                         .setOldest(s.oldest())
                         .setKnownFormat(s.knownFormat())
-                        .setFormat(s.format());
+                        .setFormat(s.format())
+                        .setKnownShape(s.knownShape())
+                        .setShape(s.shape())
+                        .setManual(s.manual());
         s.halted().ifPresent(record::setHalted);
         return record.build();
     }
@@ -217,7 +220,10 @@ final class WireValues {
                 r.getOldest(),
                 optional(r.hasHalted(), r.getHalted()),
                 r.getKnownFormat(),
-                r.getFormat());
+                r.getFormat(),
+                r.getKnownShape(),
+                r.getShape(),
+                r.getManual());
     }
 
     private static NamedMembers members(WireProto.Reported r) {

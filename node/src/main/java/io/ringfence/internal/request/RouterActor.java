@@ -37,7 +37,6 @@ import io.ringfence.internal.message.RouterMessage.Take;
 import io.ringfence.internal.message.RouterMessage.TakeAll;
 import io.ringfence.internal.message.RouterMessage.Wake;
 import io.ringfence.protocol.LeaderHint;
-import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
@@ -81,10 +80,26 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             Optional<ActorRef<LeaderMessage>> leader,
             ServingState serving,
             boolean acceptsBatches,
-            boolean supportsMemberChanges) {
+            boolean supportsMemberChanges,
+            boolean supportsActivation) {
         static Announcement none(String reason) {
             return new Announcement(
-                    Optional.empty(), new ServingState.NotServing(reason), false, false);
+                    Optional.empty(), new ServingState.NotServing(reason), false, false, false);
+        }
+
+        /** Why that leader would not understand the request. */
+        Optional<String> refusal(ClientRequest request) {
+            if (!supportsMemberChanges && request.isMembershipRequest()) {
+                return Optional.of(
+                        "the leader runs a release that does not support membership changes:"
+                            + " upgrade it");
+            }
+            if (!supportsActivation && request.kind() == ClientRequest.Kind.ACTIVATE) {
+                return Optional.of(
+                        "nothing was activated, because the leader runs an earlier build of"
+                            + " Ringfence: upgrade all nodes first");
+            }
+            return Optional.empty();
         }
     }
 
@@ -109,12 +124,6 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final ServingState CUT_OFF =
             new ServingState.NotServing("this node receives no heartbeats from the leader");
-
-    private static final Outcome<Payload> OLDER_LEADER =
-            new Outcome.Rejected<>(
-                    new Rejection.Failed(
-                            "the leader runs a release that does not support membership changes:"
-                                    + " upgrade it"));
 
     private final GroupContext shared;
     private final TimerScheduler<RouterMessage> timers;
@@ -225,9 +234,11 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         for (var batch :
                 RequestBatches.of(
                         pendingRequests.assignAllTo(leader), announcement.acceptsBatches())) {
-            if (!announcement.supportsMemberChanges()
-                    && batch.get(0).request().isMembershipRequest()) {
-                pendingRequests.settle(batch.get(0).id(), OLDER_LEADER);
+            Optional<String> refusal = announcement.refusal(batch.get(0).request());
+            if (refusal.isPresent()) {
+                pendingRequests.settle(
+                        batch.get(0).id(),
+                        new Outcome.Rejected<>(new Rejection.Failed(refusal.get())));
                 continue;
             }
             List<LeaderMessage> requests =
@@ -246,6 +257,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                             id, request.payload(), request.session(), self, request.metadata());
             case OPEN_SESSION -> new LeaderMessage.OpenSession(id, self);
             case MARK -> new LeaderMessage.TakeSnapshot(id, self);
+            case ACTIVATE -> new LeaderMessage.Activate(id, self);
             case PROMOTE -> new LeaderMessage.Promote(id, self);
             case STEP_DOWN -> new LeaderMessage.StepDown(id, self);
             case MEMBERS, CHANGE_MEMBERS ->
@@ -290,7 +302,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
                         Optional.of(m.leader()),
                         m.serving(),
                         m.acceptsBatches(),
-                        m.supportsMemberChanges());
+                        m.supportsMemberChanges(),
+                        m.supportsActivation());
         LeaderHint<Announcement> next = hint.told(m.epoch(), announcement);
         if (next.word() == announcement) return follow(next);
         // A candidate's reason for not serving is only shown, and does not affect routing.
@@ -307,7 +320,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         ServingState begins = new ServingState.NotServing("epoch " + m.epoch() + " begins");
         LeaderHint<Announcement> next =
                 hint.learnt(
-                        m.epoch(), new Announcement(Optional.of(m.leader()), begins, false, false));
+                        m.epoch(),
+                        new Announcement(Optional.of(m.leader()), begins, false, false, false));
         return next == hint ? this : follow(next);
     }
 

@@ -40,6 +40,8 @@ public record ClientRequest(
         PROMOTE,
         /** Transfers leadership to another node. */
         STEP_DOWN,
+        /** Activates the release that all members run. Can be repeated. */
+        ACTIVATE,
         /** Reads the membership. */
         MEMBERS,
         /** A membership change, which the payload describes. */
@@ -115,7 +117,14 @@ public record ClientRequest(
     public boolean isWrite() {
         return switch (kind) {
             case QUERY, WATCH, CONFIRM, CLOSE_SESSION, MEMBERS -> false;
-            case COMMAND, OPEN_SESSION, MARK, PROMOTE, STEP_DOWN, CHANGE_MEMBERS, ACKNOWLEDGE ->
+            case COMMAND,
+                    OPEN_SESSION,
+                    MARK,
+                    PROMOTE,
+                    STEP_DOWN,
+                    CHANGE_MEMBERS,
+                    ACKNOWLEDGE,
+                    ACTIVATE ->
                     true;
         };
     }
@@ -130,6 +139,9 @@ public record ClientRequest(
 
     /** Whether a request that changes something can be repeated. */
     boolean repeatableWrite() {
-        return session.isPresent() || kind == Kind.OPEN_SESSION || kind == Kind.ACKNOWLEDGE;
+        return session.isPresent()
+                || kind == Kind.OPEN_SESSION
+                || kind == Kind.ACKNOWLEDGE
+                || kind == Kind.ACTIVATE;
     }
 }

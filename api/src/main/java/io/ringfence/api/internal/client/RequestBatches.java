@@ -48,9 +48,11 @@ public final class RequestBatches {
         return bytes;
     }
 
-    /** A membership request goes alone, because older versions would drop its whole batch. */
+    /** A request that older versions do not know goes alone, or they would drop its whole batch. */
     private static int size(ClientRequest request) {
-        return request.isMembershipRequest() ? BYTES_MAX + 1 : request.sizeBytes();
+        boolean alone =
+                request.isMembershipRequest() || request.kind() == ClientRequest.Kind.ACTIVATE;
+        return alone ? BYTES_MAX + 1 : request.sizeBytes();
     }
 
     /** Splits the items, in order, into parts that each fit one message. Sizes are in bytes. */

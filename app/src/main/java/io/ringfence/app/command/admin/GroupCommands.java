@@ -163,6 +163,23 @@ public final class GroupCommands {
     }
 
     @Command(
+            name = "activate",
+            description = {
+                "Activates the release that all nodes run, and prints what is active.",
+                "A group with ringfence.activation = manual waits for this. Afterwards no node can"
+                    + " be rolled back. Exit code 1 if a node is down, or runs another release."
+            })
+    public static final class Activate extends ClientCommand {
+        @Override
+        public Integer call() {
+            JsonNode active =
+                    Json.of(client().sendRepeatable(client().request("/v1/activate").as("POST")));
+            String release = active.path("summary").asText("the release that all nodes run");
+            return printResult(active, "active: " + Table.plain(release));
+        }
+    }
+
+    @Command(
             name = "timestamp",
             description = {
                 "Takes timestamps, each higher than all earlier ones, across leaders.",

@@ -67,6 +67,7 @@ public final class StatusCommand extends ClientCommand {
         List<String> lines = partitioned ? PartitionsStatusLines.of(cluster) : replicas(cluster);
         for (JsonNode r : cluster.path("replicas")) heap(r.path("heap")).ifPresent(lines::add);
         lines.addAll(clocks(cluster.path("clock")));
+        for (JsonNode each : cluster.at("/rules/releases")) lines.add(release(each));
         String versions = cluster.path("rules").path("summary").asText("");
         if (!versions.isEmpty()) lines.add(versions);
         NodeCalls.noQuorum(cluster)
@@ -101,6 +102,17 @@ public final class StatusCommand extends ClientCommand {
             for (String remark : remarks(r)) lines.add(r.path("replica").asText() + ": " + remark);
         }
         return lines;
+    }
+
+    private static String release(JsonNode release) {
+        StringJoiner nodes = new StringJoiner(", ").setEmptyValue("no node");
+        for (JsonNode node : release.path("nodes")) nodes.add(node.asText());
+        return Table.plain(
+                "%s release: %s, on %s"
+                        .formatted(
+                                release.path("active").asBoolean() ? "active" : "other",
+                                release.path("summary").asText(),
+                                nodes));
     }
 
     /** Empty while the node has room. */

@@ -50,6 +50,7 @@ public final class GroupRoutes {
             StatusRoutes status,
             NodeMetrics metrics,
             Routes routes) {
+        new ActivationRoutes(settings, group).addTo(routes);
         new BackupRoutes(settings, group).addTo(routes);
         new LeaderRoutes(settings, group).addTo(routes);
         new MembersRoutes(settings, group).addTo(routes);

@@ -2,7 +2,6 @@ package io.ringfence.http.internal.status;
 
 import io.ringfence.EffectsStatus;
 import io.ringfence.GroupHandle;
-import io.ringfence.GroupRules;
 import io.ringfence.HostedPartitions;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
@@ -177,7 +176,7 @@ public record PartitionsStatus(
         Map<String, Object> body = StatusJson.of(table, serving);
         body.put("table", body.put("health", health()));
         if (replicas().anyMatch(ReplicaStatus::reachable)) {
-            body.put("rules", StatusJson.of(GroupRules.of(replicas().toList())));
+            body.put("rules", ReleaseJson.of(table, replicas().toList()));
         }
         body.put("partitions", partitions.stream().map(PartitionsStatus::cluster).toList());
         return body;

@@ -4,12 +4,10 @@ import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.FailoverBound;
-import io.ringfence.GroupRules;
 import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.SnapshotFailure;
-import io.ringfence.VersionStatus;
 import io.ringfence.http.ServingLog;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
@@ -34,7 +32,7 @@ public final class StatusJson {
         return JsonObject.with("group", replicas.stream().map(ReplicaStatus::group).findFirst())
                 .and("health", of(GroupHealth.of(replicas, serving)))
                 .and("members", GroupHealth.members(replicas).map(MembersJson::of))
-                .and("rules", of(GroupRules.of(replicas)))
+                .and("rules", ReleaseJson.of(replicas, replicas))
                 .and("clock", GroupHealth.clock(replicas).map(StatusJson::of))
                 .and("replicas", replicas.stream().map(StatusJson::of).toList());
     }
@@ -85,7 +83,7 @@ public final class StatusJson {
                         .and("ageMillis", s.ageMillis())
                         .and("process", s.process().map(StatusJson::of))
                         .and("heap", s.heap().map(heap -> of(heap, s.replica())))
-                        .and("rules", s.versions().map(StatusJson::of));
+                        .and("rules", s.versions().map(ReleaseJson::of));
         s.clock().ifPresent(clock -> json.put("clock", of(clock)));
         s.effects()
                 .ifPresent(
@@ -178,26 +176,6 @@ public final class StatusJson {
                 .and("maxBytes", heap.maxBytes())
                 .and("fullBytes", heap.fullBytes())
                 .and("warning", heap.warning(replica));
-    }
-
-    static Map<String, Object> of(GroupRules versions) {
-        return JsonObject.with("version", versions.version())
-                .and("next", versions.next())
-                .and("missing", versions.missing())
-                .and("earlier", versions.earlier())
-                .and("format", versions.format())
-                .and("nextFormat", versions.nextFormat())
-                .and("missingFormat", versions.missingFormat())
-                .and("summary", versions.summary());
-    }
-
-    private static Map<String, Object> of(VersionStatus versions) {
-        return JsonObject.with("known", versions.known())
-                .and("version", versions.version())
-                .and("oldest", versions.oldest())
-                .and("halted", versions.halted())
-                .and("knownFormat", versions.knownFormat())
-                .and("format", versions.format());
     }
 
     private static Map<String, Object> of(ServingState serving) {
