@@ -21,5 +21,5 @@ interface CheckSuite<C> {
     void checkJvms();
 
     /** Compares results with those that earlier releases recorded in the folder. */
-    void checkHistory(HistoryFolder folder);
+    void checkHistory(HistoryFolder folder, HistoryTypes types);
 }

@@ -72,7 +72,7 @@ final class CommandCheckSuite<S, C, R> implements CheckSuite<C> {
     }
 
     @Override
-    public void checkHistory(HistoryFolder folder) {
+    public void checkHistory(HistoryFolder folder, HistoryTypes types) {
         Class<?> type = machine.getClass();
         int newest = machine.version();
         for (int version : folder.versions(type, newest)) {
@@ -80,10 +80,10 @@ final class CommandCheckSuite<S, C, R> implements CheckSuite<C> {
             Path path = folder.file(type, version);
             HistoryFile file =
                     new HistoryFile(path, version, HistoryKind.COMMANDS_OF_EARLIER_VERSIONS);
-            new History<>(machine, file).replay();
+            new History<>(machine, file, types).replay();
         }
         Path path = folder.file(type, newest);
-        new History<>(machine, new HistoryFile(path, newest, HistoryKind.COMMANDS))
+        new History<>(machine, new HistoryFile(path, newest, HistoryKind.COMMANDS), types)
                 .check(history(), folder.mayWrite());
     }
 }

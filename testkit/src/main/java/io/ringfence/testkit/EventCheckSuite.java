@@ -46,19 +46,19 @@ final class EventCheckSuite<S, C, E, R> implements CheckSuite<C> {
     }
 
     @Override
-    public void checkHistory(HistoryFolder folder) {
+    public void checkHistory(HistoryFolder folder, HistoryTypes types) {
         Class<?> type = definition.getClass();
         for (int version : folder.versions(type, definition.version())) {
             Path path = folder.file(type, version);
             HistoryFile file = new HistoryFile(path, version, HistoryKind.COMMANDS_BEFORE_EVENTS);
-            new History<>(new EventSourcedMachine<>(definition), file).replay();
+            new History<>(new EventSourcedMachine<>(definition), file, types).replay();
         }
         List<LogEntry> events = new ArrayList<>();
         leaders.decide(definition.empty(), commands.history(), events);
         Path path = folder.file(type, "events");
         EventMachine<S, E> replica = new EventMachine<>(definition);
         HistoryFile file = new HistoryFile(path, definition.version(), HistoryKind.EVENTS);
-        new History<>(replica, file, replica::codec).check(events, folder.mayWrite());
+        new History<>(replica, file, types, replica::codec).check(events, folder.mayWrite());
     }
 
     private static void ofEvents(Runnable check) {

@@ -5,12 +5,14 @@ import io.ringfence.api.Context;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.protocol.EntryId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
@@ -25,19 +27,29 @@ final class History<S, C, R> {
     /** A field in the line of the empty state. The first data format lacks it. */
     private static final String FORMAT = "format";
 
+    private static final String FILLED =
+            "%s is new, and replicas would differ in it: leave it null, 0 or false until an entry"
+                    + " that only this release writes fills it";
+
     /** How much of a long text is shown before the first difference. */
     private static final int SAME_CHARS = 80;
 
     private final StateMachine<S, C, R> machine;
     private final HistoryFile file;
+    private final HistoryTypes types;
     private final IntFunction<Codec<C, R>> readers;
 
-    History(StateMachine<S, C, R> machine, HistoryFile file) {
-        this(machine, file, format -> MachineFormats.in(format, machine.codec()));
+    History(StateMachine<S, C, R> machine, HistoryFile file, HistoryTypes types) {
+        this(machine, file, types, format -> MachineFormats.in(format, machine.codec()));
     }
 
     /** {@code readers} returns the state machine's codec for each data format. */
-    History(StateMachine<S, C, R> machine, HistoryFile file, IntFunction<Codec<C, R>> readers) {
+    History(
+            StateMachine<S, C, R> machine,
+            HistoryFile file,
+            HistoryTypes types,
+            IntFunction<Codec<C, R>> readers) {
+        this.types = types;
         this.readers = readers;
         this.machine = machine;
         this.file = file;
@@ -87,7 +99,7 @@ final class History<S, C, R> {
             state = result.state();
             lines.add(JsonText.object(line));
         }
-        file.write(lines);
+        HistoryFile.write(file.path(), lines);
     }
 
     /** Returns the names of the types and fields that the file's entries use. */
@@ -123,28 +135,38 @@ final class History<S, C, R> {
 
     private AssertionError unreadable(Line line, RuntimeException e) {
         String summary = "the codec no longer reads " + name(line) + ": " + e.getMessage();
-        return new AssertionError(failureMessage(summary, line), e);
+        return new AssertionError(failureMessage(summary, line, List.of()), e);
     }
 
     /** A line of the file. {@code entry} counts from the empty state, which is 0. */
     private record Line(int number, int entry, String text) {}
 
     private Set<String> replay(HistorySegment<S, C, R> segment, Line line) {
-        Map<String, String> values;
+        Map<String, String> values = Map.of();
         Set<String> names;
         HistorySegment.EntryResult before;
+        if (segment.isAbandoned()) return Set.of();
         try {
             values = JsonText.values(line.text);
             names = line.entry == 0 ? Set.of() : UsedFields.names(segment.command(content(values)));
             before = segment.recorded(values);
         } catch (RuntimeException e) {
-            throw unreadable(line, e);
+            if (values.isEmpty() || !types.mayBeRetired(line.text)) throw unreadable(line, e);
+            segment.skip(values);
+            return Set.of();
         }
         HistorySegment.EntryResult now =
                 line.entry == 0 ? segment.initial() : segment.apply(entry(line.entry, values));
-        if (segment.same(before, now)) return names;
-        throw new AssertionError(
-                failureMessage(summary(line, before, now), line, difference(before, now)));
+        // Sessions store replies as bytes, so a field counts even if a constructor fills it.
+        HistorySegment.EntryResult stored = before.withReplyOf(values);
+        Optional<String> inReply = types.filled(ReleaseTypes.REPLIES, stored.reply(), now.reply());
+        if (inReply.isPresent()) before = stored;
+        else if (segment.same(before, now)) return names;
+        List<String> details = new ArrayList<>(difference(before, now));
+        types.filled(ReleaseTypes.STATE, before.state(), now.state())
+                .or(() -> inReply)
+                .ifPresent(field -> details.add(FILLED.formatted(field)));
+        throw new AssertionError(failureMessage(summary(line, before, now), line, details));
     }
 
     private byte[] content(Map<String, String> values) {
@@ -164,8 +186,8 @@ final class History<S, C, R> {
             Line line, HistorySegment.EntryResult before, HistorySegment.EntryResult now) {
         if (line.entry == 0) {
             return "the empty state differs from that of the previous release. Keep it unchanged."
-                    + " In old snapshots a new field is null, 0 or false: if it should be"
-                    + " something else, let the constructor replace that.";
+                    + " In old snapshots a new field is null, 0 or false, so it must be that"
+                    + " in the empty state too.";
         }
         boolean sameState = now.state().equals(before.state());
         return name(line)
@@ -180,24 +202,23 @@ final class History<S, C, R> {
     }
 
     /** The complete failure message. */
-    private String failureMessage(String summary, Line line, String... details) {
+    private String failureMessage(String summary, Line line, List<String> details) {
         List<String> lines = new ArrayList<>(List.of(summary));
         lines.add(file.path() + ":" + line.number + ": " + Result.text(line.text));
-        lines.addAll(List.of(details));
+        lines.addAll(details);
         lines.add(file.kind().exception());
         return String.join("\n  ", lines);
     }
 
     /** Both results, starting shortly before their first difference. */
-    private static String[] difference(
+    private static List<String> difference(
             HistorySegment.EntryResult before, HistorySegment.EntryResult now) {
         String then = JsonText.object(before.values());
         String today = JsonText.object(now.values());
         int same = Arrays.mismatch(then.toCharArray(), today.toCharArray());
         int skipped = Math.max(0, same - SAME_CHARS);
-        return new String[] {
-            "before: " + Result.text(then.substring(skipped)),
-            "now: " + Result.text(today.substring(skipped))
-        };
+        return List.of(
+                "before: " + Result.text(then.substring(skipped)),
+                "now: " + Result.text(today.substring(skipped)));
     }
 }

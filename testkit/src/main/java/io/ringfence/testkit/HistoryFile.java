@@ -19,14 +19,20 @@ record HistoryFile(Path path, int version, HistoryKind kind) {
 
     /** Empty if the file does not exist. */
     List<String> lines() {
+        return read(path);
+    }
+
+    /** Accepts the line ends and the byte order mark that editors on Windows write. */
+    static List<String> read(Path path) {
         try {
-            return exists() ? Files.readAllLines(path) : List.of();
+            if (!Files.exists(path)) return List.of();
+            return Files.readString(path).replaceFirst("^\uFEFF", "").lines().toList();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + path, e);
         }
     }
 
-    void write(List<String> lines) {
+    static void write(Path path, List<String> lines) {
         try {
             Files.createDirectories(path.toAbsolutePath().getParent());
             Files.writeString(path, String.join("\n", lines) + "\n");

@@ -34,6 +34,11 @@ record HistoryFolder(Path path, boolean mayWrite) {
         return path.resolve(name(machine) + "-" + part + ".jsonl");
     }
 
+    /** The file with the shape of the state machine's types. */
+    Path types(Class<?> machine) {
+        return path.resolve(name(machine) + "-types.txt");
+    }
+
     /** Omits the package, so that the class can be moved. */
     private static String name(Class<?> machine) {
         String name = machine.getName();

@@ -28,6 +28,8 @@ final class HistorySegment<S, C, R> {
     /** The latest state that an earlier release recorded. */
     private String recorded = "";
 
+    private boolean abandoned;
+
     /**
      * @param version the state machine version at which the entries are applied
      * @param format the data format of the lines that are read
@@ -53,6 +55,17 @@ final class HistorySegment<S, C, R> {
             Map<String, String> values = new LinkedHashMap<>(response);
             values.put(STATE, state);
             return values;
+        }
+
+        /** Empty if there is none. */
+        String reply() {
+            return response.getOrDefault(REPLY, "");
+        }
+
+        /** With the reply as that line has it. */
+        EntryResult withReplyOf(Map<String, String> line) {
+            String reply = line.get(REPLY);
+            return reply == null ? this : new EntryResult(Map.of(REPLY, reply), state);
         }
     }
 
@@ -103,6 +116,22 @@ final class HistorySegment<S, C, R> {
         if (!line.containsKey(REPLY)) return new EntryResult(Map.of(), recorded);
         R reply = reader.decodeReply(JsonText.bytes(line.get(REPLY)));
         return new EntryResult(replyField(reply), recorded);
+    }
+
+    /** Goes on from the state that the line records, as a replica does from a snapshot. */
+    void skip(Map<String, String> line) {
+        if (!line.containsKey(STATE)) return;
+        try {
+            state = state(DataFormat.in(format, machine.snapshots()), line.get(STATE));
+            recorded = text(state);
+        } catch (IllegalArgumentException e) {
+            abandoned = true;
+        }
+    }
+
+    /** Whether a recorded state had a retired name, so that no later entry can be applied. */
+    boolean isAbandoned() {
+        return abandoned;
     }
 
     /** The first data format sorted all maps, so its lines say nothing about their order. */

@@ -229,8 +229,13 @@ public final class MachineCheck<S, C, R> {
      * <p>Existing lines never change. A run appends to the file when there are new kinds of
      * commands or events, or new fields. If you rename the class, rename its files.
      *
+     * <p>{@code Shop-types.txt} has the kinds, fields and constants of the default JSON. The check
+     * fails if a node would refuse this release, because one of them was removed, renamed or
+     * retyped. It prints the new ones, whose use waits for the rollout, and adds them to the file.
+     * Recorded entries with a {@link io.ringfence.api.StateMachine#retired} name are skipped.
+     *
      * <p>On a build server, where {@code CI} is set in the environment, and where the sources are
-     * read-only, nothing is written: a file that is missing fails the test.
+     * read-only, nothing is written: missing results fail the test.
      *
      * @param directory relative to the tests' working directory, which is the module with Maven and
      *     Gradle
@@ -269,6 +274,8 @@ public final class MachineCheck<S, C, R> {
         CheckSuite<C> suite = machine.apply(clients.reportingTo(coverage));
         List<String> problems = TypeCheck.problems(suite.machine());
         if (!problems.isEmpty()) throw Violation.ofTypes(problems);
+        Optional<HistoryTypes> types = history.map(in -> new HistoryTypes(in, suite.machine()));
+        types.ifPresent(HistoryTypes::requireAccepted);
         Optional<MessagesCheck<S, C, ?, R>> messages = messages(suite, coverage);
         for (long seed = first; seed <= last; seed++) {
             suite.check(seed);
@@ -280,7 +287,8 @@ public final class MachineCheck<S, C, R> {
         // One seed is a replay, and need not reach everything.
         if (only == 0) report(coverage, suite);
         suite.checkJvms();
-        history.ifPresent(suite::checkHistory);
+        history.ifPresent(folder -> suite.checkHistory(folder, types.orElseThrow()));
+        types.ifPresent(HistoryTypes::record);
     }
 
     @SuppressWarnings("unchecked") // the suite has the state machine of this check

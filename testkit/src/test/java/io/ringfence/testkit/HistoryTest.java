@@ -201,8 +201,8 @@ class HistoryTest {
         assertFound(
                 Change.BEGINS_WITH_SOMETHING,
                 "the empty state differs from that of the previous release. Keep it unchanged. In"
-                    + " old snapshots a new field is null, 0 or false: if it should be something"
-                    + " else, let the constructor replace that.");
+                    + " old snapshots a new field is null, 0 or false, so it must be that in the"
+                    + " empty state too.");
     }
 
     @Test

@@ -61,12 +61,17 @@ public record TypeGraph(SortedMap<String, Type> types) {
      */
     public record Type(Form form, SortedMap<String, String> members) {}
 
+    /** Throws {@link IllegalArgumentException} unless the text is that of a graph. */
     public static TypeGraph parse(String text) {
         SortedMap<String, Type> types = new TreeMap<>();
         Type type = null;
         for (String line : text.lines().toList()) {
             String[] words = line.split(" ", -1);
-            if (line.startsWith(" ")) {
+            boolean member = type != null && line.startsWith(" ");
+            if (words.length != (member ? 3 : 2)) {
+                throw new IllegalArgumentException("neither a type nor a member: " + line);
+            }
+            if (member) {
                 type.members().put(unescaped(words[1]), unescaped(words[2]));
             } else {
                 type = new Type(Form.valueOf(words[1].toUpperCase(Locale.ROOT)), new TreeMap<>());

@@ -1,0 +1,144 @@
+package io.ringfence.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.protocol.types.TypeComparison;
+import io.ringfence.protocol.types.TypeComparison.Gap;
+import io.ringfence.protocol.types.TypeGraph;
+import io.ringfence.protocol.types.TypeShape;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Compares the types of this release with the shape in a history, as a node does with its log. */
+final class HistoryTypes {
+    private static final String HEADER =
+            "# The types that the next release must read. MachineCheck writes this file: commit"
+                + " it.";
+    private static final String DEFAULT = "default: ";
+
+    private final Path file;
+    private final boolean mayWrite;
+    private final ReleaseTypes release;
+    private final TypeShape stored;
+    private final List<Gap> added;
+
+    HistoryTypes(HistoryFolder folder, StateMachine<?, ?, ?> machine) {
+        Object named =
+                machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                        ? sourced.definition()
+                        : machine;
+        this.file = folder.types(named.getClass());
+        this.mayWrite = folder.mayWrite();
+        this.release = ReleaseTypes.of(machine);
+        this.stored = read();
+        this.added = TypeComparison.of(release.shape(), stored).gaps();
+    }
+
+    private TypeShape read() {
+        StringBuilder text = new StringBuilder();
+        SortedMap<String, String> defaults = new TreeMap<>();
+        try {
+            for (String line : HistoryFile.read(file)) {
+                if (line.startsWith(DEFAULT)) {
+                    JsonText.values(line.substring(DEFAULT.length()))
+                            .forEach(
+                                    (k, v) ->
+                                            defaults.put(k, new String(JsonText.bytes(v), UTF_8)));
+                } else if (!line.isBlank() && !line.startsWith("#")) {
+                    text.append(line).append('\n');
+                }
+            }
+            return new TypeShape(TypeGraph.parse(text.toString()).text(), defaults);
+        } catch (IllegalArgumentException e) {
+            throw new AssertionError(
+                    file
+                            + " is damaged ("
+                            + e.getMessage()
+                            + "): restore that of your last release",
+                    e);
+        }
+    }
+
+    /** Fails if a node would refuse this release. */
+    void requireAccepted() {
+        List<String> refusals = release.refusals(stored);
+        if (refusals.isEmpty()) return;
+        throw new AssertionError(
+                "a node would refuse this release, because it cannot read what the group may have"
+                        + " stored:\n  "
+                        + String.join("\n  ", refusals)
+                        + "\n  If no release has these names yet, restore "
+                        + file
+                        + " and the history beside it as your last release had them, or delete them"
+                        + " if there is no release: the next run records the new names");
+    }
+
+    /** The shape that a group's log has once this release is active. */
+    TypeShape active() {
+        return release.shape().activatedAfter(stored);
+    }
+
+    /** Whether a recorded line may contain a name that need not be read any more. */
+    boolean mayBeRetired(String line) {
+        return release.retired().stream()
+                .anyMatch(
+                        name ->
+                                !name.contains(".")
+                                        || line.contains(name.substring(name.indexOf('.') + 1)));
+    }
+
+    /** A new field of that role which the JSON of an old entry's result has only now. */
+    Optional<String> filled(String role, String before, String now) {
+        return added.stream()
+                .filter(gap -> gap.role().equals(role) && gap.read().isEmpty())
+                .filter(gap -> count(gap, now) > count(gap, before))
+                .map(Gap::subject)
+                .findFirst();
+    }
+
+    private static long count(Gap gap, String json) {
+        String field = Pattern.quote(JsonText.quoted(gap.member()) + ":");
+        return Pattern.compile(field).matcher(json).results().count();
+    }
+
+    /** Stores this release's shape, and prints what waits for its rollout. */
+    void record() {
+        if (release.shape().hasTypesOf(stored)) return;
+        List<String> additions = release.additions(stored);
+        if (!additions.isEmpty()) {
+            System.err.println(
+                    "MachineCheck: this release adds "
+                            + String.join(", ", additions)
+                            + ". What uses that waits until all nodes run this release");
+        }
+        if (mayWrite) {
+            HistoryFile.write(file, lines(active()));
+        } else {
+            System.err.println(
+                    "MachineCheck: "
+                            + file
+                            + " lacks the types of this release, so the next one cannot be compared"
+                            + " with them. Run this test on your own machine, and commit that"
+                            + " file");
+        }
+    }
+
+    private List<String> lines(TypeShape shape) {
+        List<String> lines = new ArrayList<>(List.of(HEADER));
+        lines.addAll(shape.text().lines().toList());
+        for (Map.Entry<String, String> each : shape.defaults().entrySet()) {
+            String json = JsonText.of(each.getValue().getBytes(UTF_8));
+            lines.add(DEFAULT + JsonText.object(Map.of(each.getKey(), json)));
+        }
+        return lines;
+    }
+}
