@@ -476,3 +476,17 @@ tests:
         expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceReplicaHalted", alertstate="firing"})
         exp_samples:
           - {labels: '{group="g-1", replica="r3", severity="ticket"}', value: 1}
+
+  - name: one release is activated after five hours, and another never is
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_release_pending{group="g", replica="r1"}', values: 1x300 0x100}
+      - {series: 'ringfence_release_pending{group="h", replica="r1"}', values: 1x400}
+      - {series: 'ringfence_release_pending{group="h", replica="r2"}', values: 0x400}
+    alert_rule_test:
+      - {eval_time: 5h, alertname: RingfenceReleaseWaits, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 370m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceReleaseWaits", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="h", severity="ticket"}', value: 1}

@@ -241,6 +241,16 @@ groups:
             Timers of {{ $labels.group }} fail or fire late. Read the cause in the leader's log file.
           manual: docs/use/timers.md#guarantee
 
+      - alert: RingfenceReleaseWaits
+        expr: max by (cluster, namespace, job, group) (ringfence_release_pending) == 1
+        for: 6h
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            A release of {{ $labels.group }} has not been activated for six hours. Upgrade the nodes that
+            ./ringfence status names, run ./ringfence activate if it says so, or roll the release back.
+          manual: docs/operate/install.md#manual-activation
+
       # The rules above cover each partition as a group, and its messages as the outboxes "to.*" and "messages.parked".
       - alert: RingfencePartitionsDegraded
         expr: min by (cluster, namespace, job, group) (ringfence_partitions_degraded) > 0

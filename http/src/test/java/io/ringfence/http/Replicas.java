@@ -7,6 +7,7 @@ import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.SnapshotFailure;
+import io.ringfence.VersionStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Members;
@@ -40,7 +41,7 @@ public final class Replicas {
     private Optional<Failover> failover = Optional.empty();
     private Optional<SnapshotFailure> snapshotFailure = Optional.empty();
     private Optional<ClockStatus> clock = Optional.empty();
-    private Optional<String> halted = Optional.empty();
+    private Optional<VersionStatus> versions = Optional.empty();
     private boolean reachable = true;
     private long ageMillis;
 
@@ -107,8 +108,14 @@ public final class Replicas {
 
     public static ReplicaStatus halted(String replica, String reason) {
         Replicas stuck = new Replicas();
-        stuck.halted = Optional.of(reason);
+        stuck.versions = Optional.of(new VersionStatus(1, 1, 1, Optional.of(reason), 0, 0));
         return stuck.as(replica);
+    }
+
+    public static ReplicaStatus running(String replica, VersionStatus versions) {
+        Replicas node = new Replicas();
+        node.versions = Optional.of(versions);
+        return node.as(replica);
     }
 
     public static ReplicaStatus failingSnapshots(String replica, String reason) {
@@ -176,7 +183,18 @@ public final class Replicas {
                 ageMillis,
                 ageMillis < 0 ? Optional.empty() : Optional.of(new NamedMembers(MEMBERS, ZERO)),
                 ageMillis < 0 ? Optional.empty() : Optional.of(process(replica)),
-                halted.map(why -> new io.ringfence.RulesStatus(1, 1, 1, halted, 0, 0)),
+                versions.map(
+                        v ->
+                                new io.ringfence.RulesStatus(
+                                        v.known(),
+                                        v.version(),
+                                        v.oldest(),
+                                        v.halted(),
+                                        v.knownFormat(),
+                                        v.format(),
+                                        v.knownShape(),
+                                        v.shape(),
+                                        v.manual())),
                 snapshotFailure,
                 Optional.empty(),
                 clock);

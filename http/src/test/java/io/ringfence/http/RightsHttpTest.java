@@ -83,6 +83,7 @@ class RightsHttpTest {
             POST /v1/leader/promote         | operate
             POST /v1/leader/step-down       | operate
             POST /v1/leader/transfer        | operate
+            POST /v1/activate               | operate
             POST /v1/snapshot               | operate
             GET /v1/backup                  | operate
             GET /                           | open

@@ -9,6 +9,7 @@ import io.ringfence.Failover;
 import io.ringfence.Failover.Phase;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.VersionStatus;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Members;
@@ -165,6 +166,29 @@ class StatusPageTest {
                         "Clocks, compared with the agreed time: r1 +3 ms, r2 +0 ms, r3 −90 s.",
                         "Warning: the clock of r3 is 90 s behind the agreed time.");
         paint("clocks");
+    }
+
+    @Test
+    void theReleasesAndWhatTheNextOneWaitsForAreShown() throws IOException {
+        open(
+                running("r1", 2, "9f00aa11"),
+                running("r2", 2, "9f00aa11"),
+                running("r3", 1, "1a2b3c4d"));
+        assertThat(browser.texts("#releases li, #activation"))
+                .containsExactly(
+                        "Active: version 1, shape 1a2b3c4d, data format 4, on r3",
+                        "Not active: version 2, shape 9f00aa11, data format 4, on r1, r2",
+                        "State machine version 1 and shape 1a2b3c4d are active; version 2 and shape"
+                            + " 9f00aa11 are waiting for r3, and then for ringfence activate. Until"
+                            + " then every node can be rolled back.");
+        assertThat(browser.errors()).isEmpty();
+        paint("releases");
+    }
+
+    private static ReplicaStatus running(String node, int version, String shape) {
+        return Replicas.running(
+                node,
+                new VersionStatus(version, 1, 1, Optional.empty(), 4, 4, shape, "1a2b3c4d", true));
     }
 
     @Test

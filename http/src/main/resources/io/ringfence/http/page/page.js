@@ -2,6 +2,7 @@ import { byId, el, many, setText, span } from "./dom.js";
 import { lastFailover, showFailover, showFailovers, showHistory, showLeader } from "./leader.js";
 import { showNodes, showReplicas } from "./replicas.js";
 import { showClocks } from "./clocks.js";
+import { showReleases } from "./releases.js";
 import { showDetails } from "./details.js";
 import { showAllEffects, showEffects } from "./effects.js";
 import { showInspector } from "./inspector.js";
@@ -128,6 +129,7 @@ function show() {
     showEffects(cluster.replicas);
     showFailover(lastFailover(cluster.replicas), status.failoverBound);
   }
+  showReleases(cluster.rules);
   showInspector(status);
   showClocks(cluster.clock);
   showHistory(status.history, knownAt);

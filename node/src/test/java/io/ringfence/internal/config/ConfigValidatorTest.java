@@ -39,6 +39,7 @@ class ConfigValidatorTest {
             value = {
                 "akka.actor.provider = local | akka.actor.provider is 'local'",
                 "akka.cluster.run-coordinated-shutdown-when-down = off | neither stop nor rejoin",
+                "ringfence.activation = manually | must be automatic or manual",
                 "ringfence.journal.replay-filter.mode = repair-by-discard-old | must be 'fail'",
                 "ringfence.journals.g.r1.replay-filter.mode = warn | ringfence.journals.g.r1",
                 "ringfence.leader.heartbeat = 10 ms | shorter than ringfence.tick, 50 ms",

@@ -84,6 +84,7 @@ class WireSerializerTest {
         samples.add(new LeaderMessage.Submit(2, payload, Optional.of(SESSION), router.getRef()));
         samples.add(new LeaderMessage.OpenSession(6, router.getRef()));
         samples.add(new LeaderMessage.TakeSnapshot(3, router.getRef()));
+        samples.add(new LeaderMessage.Activate(4, router.getRef()));
         samples.add(new LeaderMessage.NothingFollows(ReplicaId.of("r2")));
         samples.add(new LeaderMessage.ChangeMembers(9, Payload.EMPTY, router.getRef()));
         Payload acknowledged =

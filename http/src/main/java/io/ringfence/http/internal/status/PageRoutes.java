@@ -40,6 +40,7 @@ public final class PageRoutes {
                     Map.entry("page.js", SCRIPT),
                     Map.entry("dom.js", SCRIPT),
                     Map.entry("replicas.js", SCRIPT),
+                    Map.entry("releases.js", SCRIPT),
                     Map.entry("clocks.js", SCRIPT),
                     Map.entry("details.js", SCRIPT),
                     Map.entry("digests.js", SCRIPT),

@@ -1,0 +1,243 @@
+package io.ringfence.app.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.ringfence.Group;
+import io.ringfence.HostedPartitions;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.Partitioned;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.http.OperatorHttp;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator rolls a release out to three nodes with partitions, and activates it. */
+@Tag("ci")
+class ActivationTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final List<String> NODES = List.of("r1", "r2", "r3");
+    private static final Config SETTINGS =
+            ConfigFactory.parseString("ringfence { activation = manual, inspector = on }")
+                    .withFallback(TestSettings.QUICK_CLUSTER)
+                    .withFallback(TestSettings.REPLICA);
+    private static final Group<?, Count, Integer> FIRST = group(new First());
+    private static final Group<?, Count, Integer> SECOND = group(new Second());
+
+    @TempDir private Path root;
+    private final Map<String, String> addresses = new TreeMap<>();
+    private final Map<String, ReplicaHost<Count, Integer>> hosts = new TreeMap<>();
+    private final PrometheusMeterRegistry meters =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Terminal terminal = new Terminal();
+    private OperatorHttp http;
+
+    record Count(String key) {}
+
+    record Counted(String key) {}
+
+    record CountedBy(String key, int step) {}
+
+    static final class First implements Partitioned<Long, Count, Counted, Integer> {
+        @Override
+        public String key(Count command) {
+            return command.key();
+        }
+
+        @Override
+        public Long empty() {
+            return 0L;
+        }
+
+        @Override
+        public Decision<Counted, Integer> decide(Long state, Context context, Count command) {
+            return Decision.persist(new Counted(command.key()), context.version());
+        }
+
+        @Override
+        public Long apply(Long state, Counted event) {
+            return state + 1;
+        }
+    }
+
+    /** Has a higher version, and always fills a new field of the event. */
+    static final class Second implements Partitioned<Long, Count, CountedBy, Integer> {
+        @Override
+        public int version() {
+            return 2;
+        }
+
+        @Override
+        public String key(Count command) {
+            return command.key();
+        }
+
+        @Override
+        public Long empty() {
+            return 0L;
+        }
+
+        @Override
+        public Decision<CountedBy, Integer> decide(Long state, Context context, Count command) {
+            return Decision.persist(new CountedBy(command.key(), 2), context.version());
+        }
+
+        @Override
+        public Long apply(Long state, CountedBy event) {
+            return state + Math.max(1, event.step());
+        }
+    }
+
+    private static Group<?, Count, Integer> group(Partitioned<Long, Count, ?, Integer> machine) {
+        return Group.of("counts", machine)
+                .withPartitions(2)
+                .withVoters(NODES.toArray(String[]::new));
+    }
+
+    @AfterEach
+    void stop() {
+        if (http != null) http.close();
+        hosts.values().parallelStream().forEach(ReplicaHost::close);
+    }
+
+    @Test
+    void aReleaseWaitsForAllNodesAndThenForTheOperator() throws Exception {
+        NODES.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
+        for (String node : NODES) start(node, FIRST);
+        assertThat(count(hosts.get("r1").partitioned(FIRST)).orElseThrow()).isEqualTo(1);
+
+        upgrade("r1");
+        http = OperatorHttp.start(hosts.get("r1"), "127.0.0.1", 0);
+        awaitStatus(
+                "active release: version 1, shape \\w{8}, data format 4, on r2, r3",
+                "other release: version 2, shape \\w{8}, data format 4, on r1",
+                "are waiting for r2, r3, and then for ringfence activate");
+        assertThat(run("activate")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("nothing was activated");
+
+        upgrade("r2");
+        awaitStatus("are waiting for r3, and then");
+        hosts.remove("r3").close();
+        await(() -> assertThat(run("activate")).isEqualTo(Exit.REJECTED));
+        assertThat(terminal.err()).contains("nothing was activated", ": r3");
+
+        start("r3", SECOND);
+        awaitStatus(
+                "active release: version 1, .*, on no node",
+                "other release: version 2, .*, on r1, r2, r3",
+                "waiting for ringfence activate. Until then every node can be rolled back");
+        assertGauges(1, 1);
+        assertThat(post("/groups/counts-1/v1/activate").body()).contains("for all partitions");
+
+        activatesAndCanBeRepeated();
+    }
+
+    private void activatesAndCanBeRepeated() throws IOException, InterruptedException {
+        await(() -> assertThat(run("activate")).as(terminal::err).isZero());
+        assertThat(terminal.out().strip())
+                .matches("active: version 2, shape \\w{8}, data format 4");
+        String shape = terminal.out().replaceFirst("(?s).*shape (\\w{8}).*", "$1");
+        HostedPartitions<Count, Integer> client = hosts.get("r2").partitioned(SECOND);
+        await(() -> assertThat(count(client).orElseGet(any -> 0)).isEqualTo(2));
+
+        HttpResponse<String> again = post("/v1/activate");
+        assertThat(again.statusCode()).isEqualTo(200);
+        assertThat(again.body()).contains("\"version\":2", shape);
+        assertThat(client.activate(TIMEOUT).toCompletableFuture().join())
+                .isInstanceOf(Outcome.Done.class);
+
+        awaitStatus("active release: version 2, shape " + shape + ", .*, on r1, r2, r3");
+        assertThat(terminal.out()).containsOnlyOnce("release:").doesNotContain("waiting");
+        assertGauges(0, 2);
+        assertThat(meters.scrape()).containsPattern("ringfence_release\\{.*" + shape);
+        await(
+                () -> {
+                    assertThat(run("inspect", "entries")).as(terminal::err).isZero();
+                    assertThat(terminal.out()).contains("version:2:format:4:shape:" + shape);
+                });
+    }
+
+    private void start(String node, Group<?, Count, Integer> release) throws InterruptedException {
+        ReplicaSetup<Count, Integer> setup =
+                ReplicaSetup.of(release, root.resolve(node))
+                        .withOverrides(SETTINGS)
+                        .withNode(node, addresses.get(node))
+                        .withSeeds(addresses.values().toArray(String[]::new))
+                        .withoutShutdownHook();
+        hosts.put(node, (node.equals("r1") ? setup.withMetrics(meters) : setup).start());
+    }
+
+    private void upgrade(String node) throws InterruptedException {
+        await(() -> hosts.values().forEach(host -> assertThat(isReady(host)).isTrue()));
+        hosts.remove(node).close();
+        start(node, SECOND);
+    }
+
+    private static boolean isReady(ReplicaHost<?, ?> host) {
+        return host.readiness().toCompletableFuture().join().ready();
+    }
+
+    private static Outcome<Integer> count(HostedPartitions<Count, Integer> client) {
+        return client.submit(new Count("x"), TIMEOUT).toCompletableFuture().join();
+    }
+
+    private int run(String... line) {
+        return terminal.run(http.port(), line);
+    }
+
+    private HttpResponse<String> post(String path) throws IOException, InterruptedException {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(http.urlAt("127.0.0.1") + path))
+                        .POST(HttpRequest.BodyPublishers.noBody())
+                        .build();
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    private void awaitStatus(String... patterns) {
+        await(
+                () -> {
+                    assertThat(run("status")).as(terminal::err).isZero();
+                    for (String each : patterns) assertThat(terminal.out()).containsPattern(each);
+                });
+    }
+
+    private void assertGauges(int pending, int version) {
+        assertThat(meters.get("ringfence.release.pending").gauges())
+                .singleElement()
+                .returns((double) pending, Gauge::value);
+        assertThat(meters.get("ringfence.active.version").gauge().value()).isEqualTo(version);
+    }
+
+    private void await(Runnable assertion) {
+        TestProbe.create(hosts.get("r1").system())
+                .awaitAssert(
+                        TIMEOUT,
+                        () -> {
+                            assertion.run();
+                            return true;
+                        });
+    }
+}
