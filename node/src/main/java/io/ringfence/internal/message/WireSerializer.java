@@ -186,9 +186,19 @@ public final class WireSerializer extends SerializerWithStringManifest {
 
     private Object message(byte[] bytes, String manifest) throws InvalidProtocolBufferException {
         return switch (manifest) {
-            case "W1:Answered", "W2:Answered", "W3:Answered", "W4:Answered", "W6:Answered" ->
+            case "W1:Answered",
+                    "W2:Answered",
+                    "W3:Answered",
+                    "W4:Answered",
+                    "W6:Answered",
+                    "W7:Answered" ->
                     answered(MessageCodec.decode(bytes));
-            case "W1:Deliver", "W2:Deliver", "W3:Deliver", "W4:Deliver", "W6:Deliver" ->
+            case "W1:Deliver",
+                    "W2:Deliver",
+                    "W3:Deliver",
+                    "W4:Deliver",
+                    "W6:Deliver",
+                    "W7:Deliver" ->
                     deliver(WireProto.Deliver.parseFrom(bytes));
             case "W1:Hand" -> deliverChunk(MessageCodec.decode(bytes));
             case "W1:Submit" -> submit(WireProto.Request.parseFrom(bytes));
