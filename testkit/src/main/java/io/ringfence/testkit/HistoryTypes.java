@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 final class HistoryTypes {
     private static final String HEADER =
             "# The types that the next release must read. MachineCheck writes this file: commit"
-                + " it.";
+                    + " it.";
     private static final String DEFAULT = "default: ";
 
     private final Path file;
@@ -93,7 +93,7 @@ final class HistoryTypes {
                 .anyMatch(
                         name ->
                                 !name.contains(".")
-                                        || line.contains(name.substring(name.indexOf('.') + 1)));
+                                        || line.contains(name.replaceAll(".*[.=]", "")));
     }
 
     /** A new field of that role which the JSON of an old entry's result has only now. */

@@ -131,7 +131,7 @@ public final class TypeComparison {
         Type type = graph.types().get(name);
         if (type == null) return name;
         return name.contains("[")
-                ? "a " + type.form().label()
+                ? (type.form() == Form.ARRAY ? "an " : "a ") + type.form().label()
                 : "the " + type.form().label() + " " + name;
     }
 }

@@ -36,6 +36,7 @@ public record TypeGraph(SortedMap<String, Type> types) {
         CHOICE("kind"),
         ENUM("constant"),
         LIST("content"),
+        ARRAY("content"),
         SET("content"),
         MAP("content");
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 /**
  * Reads a constant by its name. Once a constant has a body, its enum is sealed, and all constants
  * are written as {@code {"Enum":"NAME"}}: both forms are read, so that a release may add bodies.
+ * The name of the class is ignored, because it is no part of the shape, and may change.
  */
 final class EnumReader extends DelegatingDeserializer {
     EnumReader(JsonDeserializer<?> byName) {
@@ -24,10 +25,7 @@ final class EnumReader extends DelegatingDeserializer {
     @Override
     public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
         if (!in.isExpectedStartObjectToken()) return super.deserialize(in, context);
-        String name = in.nextFieldName();
-        if (name == null || !handledType().getName().endsWith(name)) {
-            return context.handleUnexpectedToken(handledType(), in);
-        }
+        if (in.nextFieldName() == null) return context.handleUnexpectedToken(handledType(), in);
         in.nextToken();
         Object constant = super.deserialize(in, context);
         if (in.nextToken() == JsonToken.END_OBJECT) return constant;

@@ -39,6 +39,8 @@ final class JsonShape {
         } else {
             text.append('{');
             if (type.isEnumType()) {
+                // Its JSON names the class once a constant has a body.
+                if (raw.isSealed()) text.append(raw.getName()).append(':');
                 for (Object constant : raw.getEnumConstants()) text.append(constant).append(',');
             } else if (raw.isSealed()) {
                 for (Class<?> each : raw.getPermittedSubclasses()) {

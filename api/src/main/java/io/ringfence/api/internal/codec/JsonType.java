@@ -229,7 +229,7 @@ public final class JsonType<T> {
         return new IllegalArgumentException(json.getOriginalMessage() + where, e);
     }
 
-    private static String path(JsonProcessingException e) {
+    static String path(JsonProcessingException e) {
         if (!(e instanceof JsonMappingException mapping) || mapping.getPath().isEmpty()) return "";
         return mapping.getPath().stream()
                 .limit(PATH_STEPS_MAX)

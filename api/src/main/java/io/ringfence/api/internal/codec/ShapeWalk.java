@@ -1,5 +1,6 @@
 package io.ringfence.api.internal.codec;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -9,6 +10,8 @@ import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -46,8 +50,8 @@ final class ShapeWalk {
         boolean any(Object value, BiPredicate<String, Object> test);
     }
 
-    /** Roles with different mappers may write one class differently. */
-    private record Known(JsonMapper mapper, JavaType type) {}
+    /** Roles with different mappers may write one class differently. A kind may be a choice too. */
+    private record Known(JsonMapper mapper, JavaType type, Form form) {}
 
     private final SortedMap<String, TypeGraph.Type> types = new TreeMap<>();
     private final Map<String, Parts> parts = new HashMap<>();
@@ -77,13 +81,11 @@ final class ShapeWalk {
         try {
             Class<?> raw = SAME_JSON.getOrDefault(type.getRawClass(), type.getRawClass());
             if (raw == Optional.class) return nameOf(type.containedTypeOrUnknown(0), place);
-            if (raw == byte[].class || raw == char[].class) return raw.getSimpleName() + "s";
+            if (raw == byte[].class || raw == char[].class) return raw.getComponentType() + "s";
             if (type.isContainerType()) return container(type, place + "[]");
             boolean plain = raw.isPrimitive() || raw.getName().startsWith("java.");
-            if (plain && !type.isEnumType()) return raw.getName();
-            String known = names.get(new Known(mapper, type));
-            return known == null ? named(type) : known;
-        } catch (JsonMappingException | InaccessibleObjectException e) {
+            return plain && !raw.isEnum() ? raw.getName() : named(type);
+        } catch (JsonMappingException | InaccessibleObjectException | IllegalArgumentException e) {
             // TypeWalk reports the type, and a group that has data starts nevertheless.
             return TypeGraph.CUSTOM;
         } finally {
@@ -93,10 +95,13 @@ final class ShapeWalk {
 
     private String named(JavaType type) throws JsonMappingException {
         if (type.isEnumType()) return constants(type);
+        String known = known(type, Form.CHOICE);
+        if (known != null) return known;
         List<NamedType> kinds = TypeWalk.kindsOf(mapper.getDeserializationConfig(), type);
         if (kinds == null) return record(type);
         Map<Class<?>, String> byClass = new HashMap<>();
-        String name = newName(type);
+        TypeSerializer naming = mapper.getSerializerProviderInstance().findTypeSerializer(type);
+        String name = newName(type, Form.CHOICE);
         SortedMap<String, String> members =
                 define(
                         name,
@@ -105,11 +110,21 @@ final class ShapeWalk {
         for (NamedType each : kinds) {
             JavaType kind = mapper.getTypeFactory().constructSpecializedType(type, each.getType());
             if (!kind.isConcrete() && !kind.isEnumType()) continue;
-            String label = each.hasName() ? each.getName() : each.getType().getSimpleName();
+            String label = label(naming, each.getType());
             byClass.put(each.getType(), label);
             members.put(label, kind.isEnumType() ? constants(kind) : record(kind));
         }
         return name;
+    }
+
+    /** The kind's name in the JSON, or {@code property=name} unless the name wraps the value. */
+    private static String label(TypeSerializer naming, Class<?> kind) {
+        TypeIdResolver ids = naming == null ? null : naming.getTypeIdResolver();
+        if (ids == null || ids.getMechanism() == JsonTypeInfo.Id.CUSTOM)
+            return kind.getSimpleName();
+        String id = ids.idFromValueAndType(null, kind);
+        if (naming.getTypeInclusion() == JsonTypeInfo.As.WRAPPER_OBJECT) return id;
+        return Objects.toString(naming.getPropertyName(), "") + "=" + id;
     }
 
     private static Class<?> classOf(Object value) {
@@ -120,7 +135,7 @@ final class ShapeWalk {
         String known = known(type, Form.ENUM);
         if (known != null) return known;
         Map<Object, String> labels = new HashMap<>();
-        String name = newName(type);
+        String name = newName(type, Form.ENUM);
         SortedMap<String, String> members =
                 define(name, Form.ENUM, (value, test) -> test.test(labels.get(value), null));
         for (Object constant : type.getRawClass().getEnumConstants()) {
@@ -142,7 +157,7 @@ final class ShapeWalk {
         if (!ofFields || !(reader instanceof BeanDeserializer)) return TypeGraph.CUSTOM;
         List<BeanPropertyWriter> fields = new ArrayList<>();
         writer.properties().forEachRemaining(field -> fields.add((BeanPropertyWriter) field));
-        String name = newName(type);
+        String name = newName(type, Form.RECORD);
         SortedMap<String, String> members =
                 define(name, Form.RECORD, (value, test) -> anyWritten(fields, value, test));
         for (BeanPropertyWriter field : fields) {
@@ -169,6 +184,8 @@ final class ShapeWalk {
     private String container(JavaType type, String place) throws JsonMappingException {
         boolean map = type.getKeyType() != null;
         Form form = map ? Form.MAP : type.isTypeOrSubTypeOf(Set.class) ? Form.SET : Form.LIST;
+        // An empty list is left out, and a missing array is null.
+        if (type.isArrayType()) form = Form.ARRAY;
         String name = unique(place);
         SortedMap<String, String> members = define(name, form, ShapeWalk::anyContent);
         if (map) members.put(TypeGraph.KEY, key(type.getKeyType(), name));
@@ -211,15 +228,14 @@ final class ShapeWalk {
         return false;
     }
 
-    /** Null unless the type has been described in that form. A kind may also be a choice. */
+    /** Null unless the type has been described in that form. */
     private String known(JavaType type, Form form) {
-        String name = names.get(new Known(mapper, type));
-        return name != null && types.get(name).form() == form ? name : null;
+        return names.get(new Known(mapper, type, form));
     }
 
-    private String newName(JavaType type) {
+    private String newName(JavaType type, Form form) {
         String name = unique(type.getRawClass().getSimpleName());
-        names.put(new Known(mapper, type), name);
+        names.put(new Known(mapper, type, form), name);
         return name;
     }
 

@@ -1,5 +1,7 @@
 package io.ringfence.api.internal.codec;
 
+import com.fasterxml.jackson.core.exc.InputCoercionException;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.InvalidFormatException;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
@@ -14,9 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** Finds in a value what the JSON would contain, and another release cannot read. Thread-safe. */
 public final class TypeGate {
+    private static final Set<Class<?>> INTEGERS = Set.of(Byte.class, Short.class, Integer.class);
+
     private final ShapeWalk walk;
     private final TypeGraph graph;
 
@@ -69,7 +74,16 @@ public final class TypeGate {
         if (cause instanceof InvalidFormatException e && e.getTargetType().isEnum()) {
             return Optional.of(unknown(Form.ENUM, e.getTargetType(), e.getValue()));
         }
-        return Optional.empty();
+        if (!(cause instanceof JsonMappingException e) || !isTooLarge(e)) return Optional.empty();
+        return Optional.of("so large a number" + JsonType.path(e));
+    }
+
+    /** A later release may have widened the type. */
+    private static boolean isTooLarge(JsonMappingException e) {
+        return e.getCause() instanceof InputCoercionException
+                || (e instanceof InvalidFormatException key
+                        && INTEGERS.contains(key.getTargetType())
+                        && String.valueOf(key.getValue()).matches("-?[0-9]{1,19}"));
     }
 
     private static String unknown(Form form, Class<?> owner, Object name) {
@@ -95,12 +109,14 @@ public final class TypeGate {
                 found = gap;
                 return true;
             }
+            if (value == null) return false;
             TypeGraph.Type of = graph.types().get(owner);
             String type = of.members().get(member);
             ShapeWalk.Parts parts = walk.partsOf(type);
-            if (value == null || parts == null) return false;
-            boolean key = inKey || (of.form() == Form.MAP && member.equals(TypeGraph.KEY));
-            return parts.any(value, (name, part) -> finds(type, name, part, key));
+            if (parts == null) return false;
+            boolean key = of.form() == Form.MAP && member.equals(TypeGraph.KEY);
+            if (key && finds(type, ShapeWalk.AS_TEXT, null, true)) return true;
+            return parts.any(value, (name, part) -> finds(type, name, part, inKey || key));
         }
     }
 
