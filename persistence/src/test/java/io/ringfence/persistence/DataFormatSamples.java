@@ -2,16 +2,20 @@ package io.ringfence.persistence;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Program;
+import io.ringfence.protocol.Round;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The {@link Samples} that contain a data format. */
 final class DataFormatSamples {
@@ -51,6 +55,30 @@ final class DataFormatSamples {
                     3,
                     786_433);
 
+    static final TypeShape SHAPE =
+            new TypeShape(
+                    "@ record\n events Order\nOrder record\n größe int\n note java.lang.String\n",
+                    new TreeMap<>(Map.of("Order.größe", "5", "Order.note", "\"web\"")));
+
+    static final Snapshot SHAPED =
+            new Snapshot(
+                    new LogPosition(
+                            EntryId.of(3, 2),
+                            1_700_000_000_001L,
+                            987,
+                            List.of(),
+                            Optional.empty(),
+                            2,
+                            List.of(),
+                            4,
+                            0,
+                            SHAPE),
+                    Samples.SNAPSHOT.chain(),
+                    Samples.SNAPSHOT.state(),
+                    Samples.SNAPSHOT.content(),
+                    3,
+                    786_433);
+
     private DataFormatSamples() {}
 
     static void addEvents(Map<String, Event> all) {
@@ -70,6 +98,14 @@ final class DataFormatSamples {
                 new Event.EntriesAppended(
                         Samples.PREVIOUS, EntrySamples.messageEntries(), Samples.COMMIT));
         all.put("SnapshotTaken-steps", new Event.SnapshotTaken(AFTER_STEPS, EntryId.of(3, 1)));
+        Content shaped = new Content.VersionRaised(2, 4, false, SHAPE);
+        all.put(
+                "EntriesAppended-shape",
+                new Event.EntriesAppended(
+                        Samples.PREVIOUS,
+                        List.of(Entry.of(EntryId.of(7, 42), 1_700_000_000_000L, shaped)),
+                        Samples.COMMIT));
+        all.put("SnapshotTaken-shape", new Event.SnapshotTaken(SHAPED, EntryId.of(3, 1)));
     }
 
     static void addMessages(Map<String, Message> all) {
@@ -95,5 +131,45 @@ final class DataFormatSamples {
                 "InstallSnapshot-steps",
                 new Message.InstallSnapshot(
                         Samples.TERM, Samples.L1, Samples.STREAM, AFTER_STEPS, Samples.R2));
+        addShapedMessages(all);
+    }
+
+    private static void addShapedMessages(Map<String, Message> all) {
+        all.put(
+                "StreamOpened-shape",
+                new Response.StreamOpened(
+                        Samples.VOTER,
+                        Samples.TERM,
+                        Samples.L1,
+                        Samples.STREAM,
+                        Samples.PREVIOUS,
+                        Samples.COMMIT,
+                        new Program(false, 2, 4, SHAPE, true)));
+        all.put(
+                "FoundAccepted-shape",
+                new Response.FoundAccepted(
+                        Samples.VOTER,
+                        Samples.TERM,
+                        Samples.L1,
+                        Samples.FOUNDING.group(),
+                        2,
+                        4,
+                        SHAPE,
+                        true));
+        all.put(
+                "InstallSnapshot-shape",
+                new Message.InstallSnapshot(
+                        Samples.TERM, Samples.L1, Samples.STREAM, SHAPED, Samples.R2));
+        Report report = new Report(List.of(), Optional.of(SHAPED.with(TypeShape.NONE)));
+        all.put(
+                "Appended-shape-left-out",
+                new Response.Appended(
+                        Samples.VOTER,
+                        Samples.TERM,
+                        Samples.L1,
+                        Samples.STREAM,
+                        Samples.COMMIT,
+                        Round.ZERO,
+                        report));
     }
 }

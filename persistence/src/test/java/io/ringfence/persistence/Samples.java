@@ -528,6 +528,9 @@ public final class Samples {
                 "FollowerState-steps",
                 founded.apply(new Event.SnapshotInstalled(DataFormatSamples.AFTER_STEPS)));
         states.put(
+                "FollowerState-shape",
+                founded.apply(new Event.SnapshotInstalled(DataFormatSamples.SHAPED)));
+        states.put(
                 "FollowerState-quarantined",
                 writing.apply(new Event.TermAdvanced(TERM))
                         .apply(new Event.Quarantined("digests differ at 2"))
@@ -557,6 +560,8 @@ public final class Samples {
                 new Local.SnapshotLost(SNAPSHOT.id(), "chunk 1 is gone"),
                 new Local.Tick(1, 2, 3),
                 new Local.MarkSnapshot(8),
+                new Local.Activate(9),
+                new Local.GroupRelease(2, 4, DataFormatSamples.SHAPE, List.of("r3")),
                 new Local.Promote(),
                 new Local.Propose(1, Payload.utf8("x")),
                 new Local.OpenSession(1, LIMITS, false),

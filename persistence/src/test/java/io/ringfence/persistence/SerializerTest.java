@@ -79,6 +79,20 @@ class SerializerTest {
     }
 
     @Test
+    void aCheckpointAndABackupKeepTheShape() throws IOException {
+        RingfenceSerializer serializer = new RingfenceSerializer();
+        ReplicaState state = Samples.states().get("FollowerState-shape");
+        Checkpoint checkpoint = new Checkpoint(7, state);
+        BackupHeader header = new BackupHeader("g", Samples.FOUNDING, DataFormatSamples.SHAPED);
+
+        assertThat(serializer.manifest(checkpoint)).isEqualTo("S7:Checkpoint");
+        assertThat(serializer.fromBinary(serializer.toBinary(checkpoint), "S7:Checkpoint"))
+                .isEqualTo(state);
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(header.encode()));
+        assertThat(BackupHeader.read(in)).isEqualTo(header);
+    }
+
+    @Test
     void aLocalMessageIsRejected() {
         for (Message local : Samples.locals()) {
             assertThat(SERIALIZATION.serialize(local).isFailure()).isTrue();

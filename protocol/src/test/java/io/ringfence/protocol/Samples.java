@@ -31,6 +31,7 @@ import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Discarded;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.VolatileState;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -134,6 +135,8 @@ public final class Samples {
                 new MachineMessage.Acknowledge(
                         1, new Acknowledgement("out", EventId.ZERO), Optional.empty()));
         messages.add(new Local.MarkSnapshot(2));
+        messages.add(new Local.Activate(5));
+        messages.add(new Local.GroupRelease(2, TypeShape.FORMAT, TypeShape.NONE, List.of("r3")));
         messages.add(new Local.Promote());
         messages.add(new Local.LocalReplicaFailed(new Failure.Transient("away")));
         messages.add(new Local.Read(2));

@@ -65,6 +65,7 @@ final class ResponseCodec {
             }
             if (m.format() > 0) record.getFoundAcceptedBuilder().setFormat(dataFormat(m.format()));
             ShapeCodec.record(m.shape()).ifPresent(record.getFoundAcceptedBuilder()::setShape);
+            record.getFoundAcceptedBuilder().setManual(m.manual());
         } else {
             setLogResponse(record, response);
         }
@@ -294,7 +295,8 @@ final class ResponseCodec {
                     group(p.hasGroup(), p.getGroup()),
                     machineVersion(p.hasVersion(), p.getVersion()),
                     dataFormat(p.hasFormat(), p.getFormat()),
-                    ShapeCodec.shape(p.getShape()));
+                    ShapeCodec.shape(p.getShape()),
+                    p.getManual());
         }
 
         Response logFetched(Proto.LogFetched p) {

@@ -1,7 +1,9 @@
 package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.Activate;
 import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.message.Local.Read;
@@ -27,7 +29,7 @@ final class LeaderActivation {
         if (!behind.isEmpty()) {
             String why =
                     "nothing was activated, because these nodes are down, or run another release"
-                        + " than "
+                            + " than "
                             + step.localReplica()
                             + ": "
                             + String.join(", ", behind);
@@ -35,9 +37,23 @@ final class LeaderActivation {
             return;
         }
         Optional<EntryId> entry = entries.activate(step);
-        LeaderTypes.updateReaders(step);
-        if (entry.isPresent()) step.act(new LeaderAction.Accept(m.request(), entry.get()));
-        else reads.onRead(step, new Read(m.request()));
+        if (entry.isPresent()) {
+            step.act(new LeaderAction.Accept(m.request(), entry.get()));
+        } else if (isCommitted(step.replication().log(), step.replication().commitIndex())) {
+            reads.onRead(step, new Read(m.request()));
+        } else {
+            String why = "the activation is not committed yet";
+            Rejection soon =
+                    new Rejection.Overloaded(step.settings().heartbeatMillis(), why, false);
+            step.act(new LeaderAction.Reject(m.request(), soon));
+        }
+    }
+
+    /** Whether the newest activation is committed. Otherwise the next leader may discard it. */
+    private static boolean isCommitted(Log log, Index commit) {
+        return log.version(commit) == log.version()
+                && log.format(commit) == log.format()
+                && log.shape(commit).hasTypesOf(log.shape());
     }
 
     void onGroupRelease(LeaderStep step, GroupRelease m) {

@@ -24,25 +24,32 @@ final class LeaderEntries {
 
     /** Activates what all members support, unless that is left to an operator. */
     void raiseVersion(LeaderStep step) {
-        if (!LeaderVersions.awaitsOperator(step)) activate(step);
-        LeaderTypes.updateReaders(step);
+        if (awaitsOperator(step)) LeaderTypes.updateReaders(rules, step);
+        else activate(step);
+    }
+
+    private boolean awaitsOperator(LeaderStep step) {
+        return rules.leavesToOperator(LeaderVersions.awaitsOperator(step));
     }
 
     /** Returns the entry that activates what all members support; empty if that is active. */
     Optional<EntryId> activate(LeaderStep step) {
-        return raiseVersion(step, LeaderVersions.wantedFormat(step));
+        Optional<EntryId> entry = raiseVersion(step, LeaderVersions.wantedFormat(step));
+        LeaderTypes.updateReaders(rules, step);
+        return entry;
     }
 
     /** False while some member has not reported the data format of timers and outboxes. */
     boolean activateEffects(LeaderStep step) {
         if (!LeaderVersions.allKnow(step, EntryEffects.FORMAT)) return false;
-        if (LeaderVersions.awaitsOperator(step)) return false;
+        if (awaitsOperator(step)) return false;
         raiseVersion(step, EntryEffects.FORMAT);
         return step.replication().log().format() >= EntryEffects.FORMAT;
     }
 
     private Optional<EntryId> raiseVersion(LeaderStep step, int formatMax) {
-        Optional<Content.VersionRaised> raised = LeaderVersions.next(step, snapshots, formatMax);
+        Optional<Content.VersionRaised> raised =
+                LeaderVersions.next(rules, step, snapshots, formatMax);
         if (raised.isEmpty()) return Optional.empty();
         Log before = step.replication().log();
         boolean first = before.version() == 0 && before.lastId().index().isAfter(Index.of(1));

@@ -94,8 +94,8 @@ final class LeaderReadiness {
         else step.stepDown(obstacle.get());
     }
 
-    private static void serve(LeaderStep step) {
-        LeaderTypes.updateReaders(step);
+    private void serve(LeaderStep step) {
+        LeaderTypes.updateReaders(rules, step);
         step.become(step.state().in(LeaderPhase.SERVING));
         step.publish(
                 new ServingState.Serving(step.state().term()), step.state().retryState().reset());

@@ -106,7 +106,7 @@ final class LeaderRecovery {
 
     /** The first entry waits until every voter has stored the bootstrap record durably. */
     void onFoundAccepted(LeaderStep step, FoundAccepted m) {
-        Program program = new Program(false, m.version(), m.format(), m.shape(), false);
+        Program program = new Program(false, m.version(), m.format(), m.shape(), m.manual());
         step.become(step.election().accepted(m.from().replica(), program));
         Election e = step.election();
         Founding founding = e.founding().orElseThrow();

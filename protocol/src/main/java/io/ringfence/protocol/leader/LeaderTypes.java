@@ -4,6 +4,8 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local.GroupRelease;
+import io.ringfence.protocol.replica.SafetyRules;
+import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeReaders;
 import io.ringfence.protocol.types.TypeShape;
 import java.util.ArrayList;
@@ -15,21 +17,18 @@ final class LeaderTypes {
 
     /** Runs at each tick and handshake, so that a command need not look at the members. */
     @SuppressWarnings("ReferenceEquality") // a change gives another instance
-    static void updateReaders(LeaderStep step) {
+    static void updateReaders(SafetyRules rules, LeaderStep step) {
         SpeculativeState ahead = step.replication().ahead().orElse(null);
         if (ahead == null) return;
-        SpeculativeState limited = ahead.readBy(readers(step));
+        SpeculativeState limited = ahead.readBy(readers(rules, step));
         if (limited != ahead) step.become(step.replication().with(limited));
     }
 
-    /**
-     * The active shape stands for the members that are down, and for any release to which a node
-     * may be rolled back. A member's own shape counts too, because it may have retired a name.
-     */
-    private static TypeReaders readers(LeaderStep step) {
+    /** A member's own shape counts besides the active one, because it may have retired a name. */
+    private static TypeReaders readers(SafetyRules rules, LeaderStep step) {
         TypeShape own = LeaderVersions.own(step).shape();
         List<TypeShape> shapes = new ArrayList<>();
-        shapes.add(step.replication().log().shape());
+        shapes.add(rules.shapeOfAbsent(step.replication().log()));
         for (ReplicaId member : step.members().all()) {
             TypeShape reported = LeaderVersions.reported(step, member).shape();
             if (shapes.stream().noneMatch(reported::hasTypesOf)) shapes.add(reported);
@@ -39,6 +38,25 @@ final class LeaderTypes {
                 List.copyOf(shapes),
                 remedy(step),
                 LeaderVersions.members(step, p -> p.shape().hasTypesOf(own)));
+    }
+
+    /**
+     * The shape while the members' releases differ: the active one. A group that has none yet takes
+     * the one that all members read, or nothing would stand for a member that is down.
+     */
+    static TypeShape duringRollout(LeaderStep step) {
+        TypeShape active = step.replication().log().shape();
+        if (!active.isEmpty()) return active;
+        List<TypeShape> all =
+                step.members().all().stream()
+                        .map(member -> LeaderVersions.reported(step, member).shape())
+                        .toList();
+        if (all.stream().anyMatch(TypeShape::isEmpty)) return active;
+        return all.stream().filter(shape -> isReadByAll(shape, all)).findFirst().orElse(active);
+    }
+
+    private static boolean isReadByAll(TypeShape shape, List<TypeShape> readers) {
+        return readers.stream().allMatch(each -> TypeComparison.of(shape, each).gaps().isEmpty());
     }
 
     /** The members, or all nodes of a partitioned group, that are down or run another release. */

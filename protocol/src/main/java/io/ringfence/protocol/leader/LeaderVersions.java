@@ -29,13 +29,13 @@ final class LeaderVersions {
 
     /** The entry to append; empty unless all members support something that is not active. */
     static Optional<Content.VersionRaised> next(
-            LeaderStep step, LeaderSnapshots snapshots, int formatMax) {
+            SafetyRules rules, LeaderStep step, LeaderSnapshots snapshots, int formatMax) {
         Log log = step.replication().log();
         Program common =
                 step.state()
                         .groupRelease()
                         .map(group -> followed(step, group))
-                        .orElseGet(() -> common(step, formatMax));
+                        .orElseGet(() -> common(rules, step, formatMax));
         int version = Math.max(log.version(), common.version());
         int format = Math.max(log.format(), common.format());
         TypeShape shape = common.format() < TypeShape.FORMAT ? log.shape() : common.shape();
@@ -53,16 +53,16 @@ final class LeaderVersions {
                         taken ? shape : shape.activatedAfter(log.shape())));
     }
 
-    /** What all members support. The shape stays as it is while any of them has another. */
-    private static Program common(LeaderStep step, int formatMax) {
+    /** What all members support. */
+    private static Program common(SafetyRules rules, LeaderStep step, int formatMax) {
         TypeShape own = own(step).shape();
-        boolean agreed =
-                members(step, p -> p.shape().hasTypesOf(own)).size() == step.members().all().size();
+        int alike = members(step, p -> p.shape().hasTypesOf(own)).size();
+        boolean agreed = rules.agreeOnShape(alike, step.members().all().size());
         return new Program(
                 false,
                 lowest(step, Program::version),
                 Math.min(formatMax, lowest(step, Program::format)),
-                agreed ? own : step.replication().log().shape(),
+                agreed ? own : LeaderTypes.duringRollout(step),
                 false);
     }
 

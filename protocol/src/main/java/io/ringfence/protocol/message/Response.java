@@ -110,7 +110,7 @@ public sealed interface Response extends Message {
     record Refused(Standing from, Term term, LeaderId leader, Boundary boundary, String reason)
             implements Response {}
 
-    /** The bootstrap record is durable. The last three fields are those of {@link Program}. */
+    /** The bootstrap record is durable. The last four fields are those of {@link Program}. */
     record FoundAccepted(
             Standing from,
             Term term,
@@ -118,11 +118,12 @@ public sealed interface Response extends Message {
             GroupId group,
             int version,
             int format,
-            TypeShape shape)
+            TypeShape shape,
+            boolean manual)
             implements Response {
         public FoundAccepted(
                 Standing from, Term term, LeaderId leader, GroupId group, int version, int format) {
-            this(from, term, leader, group, version, format, TypeShape.NONE);
+            this(from, term, leader, group, version, format, TypeShape.NONE, false);
         }
     }
 

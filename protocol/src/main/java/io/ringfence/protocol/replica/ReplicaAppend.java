@@ -102,6 +102,8 @@ final class ReplicaAppend {
                 !volatileState.unreported().restoring() && !log.base().index().isAfter(known);
         if (!heard || !restored) return Optional.empty();
         if (!rules.isLogOf(log, m.term())) return Optional.empty();
+        // The replica's release is checked against a new shape only after the write (ADR 0072).
+        if (!log.shape(known).hasTypesOf(log.shape())) return Optional.empty();
         Index commit = m.commitIndex().min(log.lastId().index());
         boolean advances = commit.isAfter(known) && !snapshots.mayBeDue(ahead, known, commit);
         return advances ? Optional.of(new Committed(log, commit)) : Optional.empty();

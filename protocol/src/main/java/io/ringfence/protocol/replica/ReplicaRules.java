@@ -429,7 +429,8 @@ public final class ReplicaRules {
                                 m.founding().group(),
                                 program.version(),
                                 program.format(),
-                                program.shape()))
+                                program.shape(),
+                                program.manual()))
                 .after(events);
     }
 

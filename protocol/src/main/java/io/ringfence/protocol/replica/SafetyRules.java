@@ -35,6 +35,7 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -481,6 +482,24 @@ public class SafetyRules {
     /** A snapshot is of no use unless the leader keeps the entries after it until it arrives. */
     public boolean awaitsTransfers(SnapshotSettings settings) {
         return settings.heldBytesMax() > 0;
+    }
+
+    /**
+     * The active shape stands for the members that are down, and for any release to which a node
+     * may be rolled back. So a leader commits only what it can read (ADR 0072).
+     */
+    public TypeShape shapeOfAbsent(Log log) {
+        return log.shape();
+    }
+
+    /** A member with another shape would be refused after the activation, so all have to agree. */
+    public boolean agreeOnShape(int alike, int members) {
+        return alike == members;
+    }
+
+    /** Whether a release waits for an operator, so that every node can still be rolled back. */
+    public boolean leavesToOperator(boolean manual) {
+        return manual;
     }
 
     /** The replicas that contradict a majority about the same position. */

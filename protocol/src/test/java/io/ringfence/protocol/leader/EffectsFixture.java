@@ -28,6 +28,7 @@ import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.EffectsLimits;
 import io.ringfence.protocol.session.Sessions;
+import io.ringfence.protocol.types.TypeReaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,8 +47,21 @@ final class EffectsFixture {
     final LeaderFixture leader;
     private long requests;
 
-    private record Machine(boolean usesEffects, EffectsLimits limits)
+    private record Machine(boolean usesEffects, EffectsLimits limits, TypeReaders readers)
             implements DecidingState.Decider<String> {
+        @Override
+        public Machine readBy(TypeReaders now) {
+            return now.equals(readers) ? this : new Machine(usesEffects, limits, now);
+        }
+
+        /** No other release reads an event that ends with "new". */
+        @Override
+        public Optional<String> unreadable(EncodedDecision<String> decision, int format) {
+            boolean isNew = decision.events().stream().anyMatch(e -> e.utf8().endsWith("new"));
+            return Optional.of(readers.remedy())
+                    .filter(any -> isNew && !readers.shapes().isEmpty());
+        }
+
         @Override
         public EncodedDecision<String> decide(
                 String state, Entry command, int version, int format) {
@@ -126,7 +140,12 @@ final class EffectsFixture {
 
     private static DecidingState<String> state(boolean declared, EffectsLimits limits, int format) {
         return new DecidingState<>(
-                new Machine(declared, limits), "", Sessions.NONE, format, PendingEffects.NONE, 0);
+                new Machine(declared, limits, TypeReaders.NONE),
+                "",
+                Sessions.NONE,
+                format,
+                PendingEffects.NONE,
+                0);
     }
 
     EffectsFixture() {
@@ -145,6 +164,12 @@ final class EffectsFixture {
     static EffectsFixture ofPartition(EffectsLimits limits) {
         Program all = new Program(false, 1, EntryEffects.TRACKING_FORMAT);
         return new EffectsFixture(all, all, state(true, limits, all.format()));
+    }
+
+    /** A leader that has activated that release. */
+    static EffectsFixture running(Program all) {
+        return new EffectsFixture(
+                all, all, state(true, EffectsLimits.ofOutbox(4_000), all.format()));
     }
 
     private EffectsFixture(Program others, Program r3, DecidingState<String> state) {

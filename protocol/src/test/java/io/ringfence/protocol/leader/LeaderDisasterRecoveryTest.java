@@ -16,6 +16,8 @@ import io.ringfence.protocol.GroupId;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
+import io.ringfence.protocol.Program;
+import io.ringfence.protocol.Releases;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Term;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("§13.15 A leader recovers a group, and leads it with the recovery source's log")
 class LeaderDisasterRecoveryTest {
     private final LeaderFixture leader = LeaderFixture.probing();
+    private Program program = Program.VOTER;
 
     private void probed(ReplicaId from, String last) {
         leader.on(leader.probeAnswer(asUnfounded(from), 4, last, Optional.empty()));
@@ -64,8 +67,10 @@ class LeaderDisasterRecoveryTest {
                         leader.state().term(),
                         leader.state().id(),
                         founding.group(),
-                        0,
-                        0));
+                        program.version(),
+                        program.format(),
+                        program.shape(),
+                        program.manual()));
     }
 
     private static Founding recoveredGroup() {
@@ -96,6 +101,16 @@ class LeaderDisasterRecoveryTest {
         assertThat(leader.replication().log().truncateAfter(Index.of(2))).isEqualTo(log("1/1 3/2"));
         assertThat(leader.replication().founding().origin()).isEqualTo(id("3/2"));
         assertThat(leader.commitIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void aRecoveryDoesNotActivateWhatIsLeftToAnOperator() {
+        program = Releases.manual(Releases.B);
+        founding("3/2", "0/0");
+
+        leader.fetched(R1, "0/0", "1/1 3/2");
+
+        assertThat(leader.replication().log().version()).isZero();
     }
 
     @Test

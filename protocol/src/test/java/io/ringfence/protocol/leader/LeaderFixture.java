@@ -291,6 +291,15 @@ public final class LeaderFixture {
                         program));
     }
 
+    /** Those replicas restart with that release, and have the whole log. */
+    LeaderFixture restarted(Program program, ReplicaId... replicas) {
+        for (ReplicaId each : replicas) {
+            streamUnknown(each)
+                    .opened(asVoter(each), replication().log().lastId().toString(), program);
+        }
+        return this;
+    }
+
     public LeaderFixture acknowledged(ReplicaId from, long match) {
         return acknowledged(asVoter(from), match, Round.ZERO);
     }

@@ -8,7 +8,11 @@ import static io.ringfence.protocol.replica.ReplicaScene.open;
 import static io.ringfence.protocol.replica.ReplicaScene.takingAndFollowing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.protocol.Releases;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -70,6 +74,27 @@ class ReplicaMeanwhileTest {
         // The write in progress truncates another leader's entries.
         assertThat(r2.writing(append(5, L1, "1/1", "5/2", 1), append(5, L1, "5/2", "", 2)))
                 .isEqualTo(2);
+    }
+
+    @Test
+    void nothingIsAppliedBeforeTheReleaseWasCheckedAgainstANewShape() {
+        ReplicaScene r2 = following(5, "1/1 5/2", 1);
+        Content shaped = new Content.VersionRaised(1, TypeShape.FORMAT, false, Releases.B.shape());
+        Message.Append usual = append(5, L1, "5/2", "5/3", 1);
+        Entry entry =
+                Entry.of(usual.entries().get(0).id(), usual.entries().get(0).stampMillis(), shaped);
+        Message write =
+                new Message.Append(
+                        usual.term(),
+                        L1,
+                        usual.stream(),
+                        usual.previous(),
+                        List.of(entry),
+                        usual.commitIndex(),
+                        usual.round(),
+                        false);
+
+        assertThat(r2.writing(write, append(5, L1, "5/3", "", 3))).isZero();
     }
 
     @Test
