@@ -8,6 +8,7 @@ import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ final class HistoryModel {
     private final SimDecisions decisions = new SimDecisions(sessions);
     private int version;
     private int format;
+    private TypeShape shape = TypeShape.NONE;
     private long stepsMillis;
 
     /** Discards the entries after {@code index}, from which the group was recovered. */
@@ -42,6 +44,7 @@ final class HistoryModel {
         decisions.cutAfter(index);
         version = index == 0 ? 0 : positions.get(index - 1).version();
         format = index == 0 ? 0 : positions.get(index - 1).format();
+        shape = index == 0 ? TypeShape.NONE : positions.get(index - 1).shape();
         stepsMillis = index == 0 ? 0 : positions.get(index - 1).stepsMillis();
         digest = index == 0 ? 0 : digests.get(index - 1);
         chain = index == 0 ? 0 : chains.get(index - 1);
@@ -72,6 +75,7 @@ final class HistoryModel {
         if (entry.content() instanceof Content.VersionRaised c) {
             version = c.version();
             format = c.format();
+            shape = c.shape();
         }
         stepsMillis += entry.stepMillis();
         digests.add(digest);
@@ -89,7 +93,8 @@ final class HistoryModel {
                         version,
                         List.of(),
                         format,
-                        stepsMillis));
+                        stepsMillis,
+                        shape));
     }
 
     /** The timestamp oracle's state after {@code applied} entries. */

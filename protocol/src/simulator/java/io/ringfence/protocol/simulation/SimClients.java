@@ -25,6 +25,7 @@ final class SimClients {
     private final Consumer<String> trace;
     private boolean premature;
     private long fullLogs;
+    private long awaitedUpgrades;
 
     SimClients(Ledger ledger, Consumer<String> trace) {
         this.ledger = ledger;
@@ -60,6 +61,7 @@ final class SimClients {
 
     void onRejected(LeaderAction.Reject rejected) {
         if (rejected.rejection().reason().contains("its snapshots fail")) fullLogs++;
+        if (rejected.rejection().awaitsUpgrade()) awaitedUpgrades++;
         respond(
                 rejected.request(),
                 new Result(0, Optional.empty(), Optional.of(rejected.rejection())));
@@ -68,6 +70,10 @@ final class SimClients {
     /** How many requests were rejected because snapshots fail. */
     long fullLogs() {
         return fullLogs;
+    }
+
+    long awaitedUpgrades() {
+        return awaitedUpgrades;
     }
 
     private void outcome(long request, String outcome) {

@@ -5,6 +5,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Moment;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
@@ -59,6 +60,7 @@ final class SimCluster {
     private final Ledger ledger;
     private final TimeLedger times = new TimeLedger(this);
     private final GrowthLedger growth = new GrowthLedger(this);
+    private final ReleaseLedger releases;
     private final SimGrowth plain;
     private final SimShell shell;
     private final SimClients clients;
@@ -92,10 +94,11 @@ final class SimCluster {
         for (int i = 0; i < replicas; i++) names[i] = "r" + (i + 1);
 
         this.safety = safety;
-        this.joiner = rulesWith(JOINING);
+        this.joiner = rulesWith(JOINING, configured.program());
         configure(Roster.of("g", names));
         this.ledger = new Ledger(snapshots);
         if (configured.effects()) ledger.decisions().useEffects();
+        this.releases = new ReleaseLedger(ledger.decisions());
         this.clients = new SimClients(ledger, this::traceLine);
         this.shell = new SimShell(ledger, configured.tuned(), this::tell, links::send, this::crash);
         this.plain = new SimGrowth(ledger.sessions());
@@ -111,15 +114,14 @@ final class SimCluster {
         }
     }
 
-    private ReplicaRules rulesWith(Roster named) {
-        return new ReplicaRules(
-                safety, named, configured.times(), configured.snapshots(), configured.program());
+    private ReplicaRules rulesWith(Roster named, Program program) {
+        return new ReplicaRules(safety, named, configured.times(), configured.snapshots(), program);
     }
 
     /** Sets the roster of the replicas that do not join. */
     void configure(Roster initial) {
         roster = initial;
-        founder = rulesWith(initial);
+        founder = rulesWith(initial, configured.program());
     }
 
     SimSettings settings() {
@@ -154,6 +156,7 @@ final class SimCluster {
     }
 
     private ReplicaRules rules(SimNode n) {
+        if (n.rules != null) return n.rules;
         return n.joins ? joiner : founder;
     }
 
@@ -205,8 +208,21 @@ final class SimCluster {
         n.starts++;
         n.state = n.recovered();
         n.clock = ReplicaClock.NONE;
+        replaceIfRefused(n);
+        releases.onStarted(n);
+        if (n.release.number() > 0) n.rules = rulesWith(roster(n), n.release.program());
         restart(n, n.starts > 1 ? " (recovered)" : "");
         if (n.leading) introduce(n);
+    }
+
+    /** As in {@code ReplicaActor}, a release has to read the newest shape in its replica's log. */
+    private boolean replaceIfRefused(SimNode n) {
+        int needed = SimRelease.numberOf(n.state.log().shape());
+        if (needed <= n.release.number()) return false;
+        traceLine("! release " + n.release.number() + " of " + n + " is refused");
+        n.release = new SimRelease(needed, n.release.manual());
+        n.refused = true;
+        return true;
     }
 
     /** Notifies the leader of the replicas in the cluster, if any of them are joiners. */
@@ -434,6 +450,10 @@ final class SimCluster {
         atLeader(n, new MembershipMessage.ChangeMembers(request, change, Optional.empty()));
     }
 
+    void activate(SimNode n) {
+        atLeader(n, new Local.Activate(ledger.onInvoked()));
+    }
+
     void promote(SimNode n) {
         atLeader(n, new Local.Promote());
     }
@@ -466,6 +486,10 @@ final class SimCluster {
         }
         ledger.onDecision(before, decision);
         for (Event event : decision.events()) write(n, event);
+        if (!decision.events().isEmpty() && replaceIfRefused(n)) {
+            crash(n);
+            return;
+        }
         n.clock = n.clock.after(decision.events(), n.host.nowMillis);
         for (Action action : decision.actions()) perform(n, sender, m, action);
         TransferLedger.onReceived(n, m);
@@ -535,6 +559,7 @@ final class SimCluster {
         } else if (!(action instanceof Action.ReportDiscarded || action instanceof Action.Report)) {
             shell.perform(n, action);
             if (action instanceof Action.Restore) {
+                releases.onRead(n);
                 clients.onRestored(n);
                 applyUpTo(n, n.state.log(), Index.ZERO);
             }
@@ -549,6 +574,7 @@ final class SimCluster {
             n.chain = Ledger.chain(n.chain, entry);
             ledger.onApplied(n, n.applied, entry, n.digest);
             n.chains.put(++n.applied, n.chain);
+            releases.onRead(n);
             ledger.decisions().onApplied(n, entry, safety);
             clients.onApplied(n, entry);
         }
@@ -578,6 +604,7 @@ final class SimCluster {
         ledger.decisions().offer(n);
         ledger.onLeader(before, n.leader);
         growth.onLeader(n, before, messages, decision.actions());
+        releases.onLeader(n, before, messages);
         LogLedger.onLeader(n, before);
         SimHolds.onLeader(n, before);
         if (hasRealTime()) times.onLeader(n, before, messages);

@@ -12,6 +12,7 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Sessions;
+import io.ringfence.protocol.types.TypeReaders;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +44,9 @@ final class SimDecisions {
 
     /** The data format after each entry of the log. */
     private final List<Integer> formats = new ArrayList<>();
+
+    /** The newest kind of event up to each entry of the log: see {@link SimRelease}. */
+    private final List<Integer> kinds = new ArrayList<>();
 
     private final SimSessions sessions;
     private final Map<SimNode, EntryId> wanted = new HashMap<>();
@@ -93,6 +97,7 @@ final class SimDecisions {
         ids.subList(index, ids.size()).clear();
         states.subList(index, states.size()).clear();
         formats.subList(index, formats.size()).clear();
+        kinds.subList(index, kinds.size()).clear();
         effects.cutAfter(index);
         if (decider instanceof Machine machine) machine.cutAfter(index);
     }
@@ -101,12 +106,18 @@ final class SimDecisions {
         EntryId before = states.isEmpty() ? EntryId.ZERO : states.get(states.size() - 1);
         ids.add(entry.id());
         states.add(after(before, entry));
+        int kind = entry.content() instanceof Content.Decided c ? SimRelease.kindOf(c.events()) : 0;
+        kinds.add(Math.max(kind, newestKind(kinds.size())));
         effects.commit(entry);
         if (decider instanceof Machine machine) machine.commit(entry);
         formats.add(
                 entry.content() instanceof Content.VersionRaised c
                         ? c.format()
                         : format(formats.size()));
+    }
+
+    int newestKind(long applied) {
+        return applied == 0 ? 0 : kinds.get((int) applied - 1);
     }
 
     private int format(long applied) {
@@ -123,7 +134,7 @@ final class SimDecisions {
                                         .filter(why -> Character.isDigit(why.charAt(0)))
                                         .isEmpty());
         if (undecided) return before;
-        String found = c.refusal().orElseGet(() -> c.events().get(0).utf8());
+        String found = c.refusal().orElseGet(() -> c.events().get(0).utf8().split(" ", -1)[0]);
         Ledger.check(found.equals(before.toString()), MADE, "entry and state:", entry, found);
         if (c.refusal().isPresent()) refused++;
         else made++;
@@ -134,11 +145,11 @@ final class SimDecisions {
         return applied == 0 ? EntryId.ZERO : states.get((int) applied - 1);
     }
 
-    private SpeculativeState at(long applied) {
+    private SpeculativeState at(SimNode n, long applied) {
         EntryId state = stateAfter(applied);
         Sessions open = sessions.after(applied);
         return new DecidingState<>(
-                decider,
+                n.release.decider(decider),
                 state,
                 open,
                 format(applied),
@@ -162,7 +173,7 @@ final class SimDecisions {
         wanted.remove(n);
         // The state machine may be ahead of its replica's log.
         EntryId last = ids.get((int) n.applied - 1);
-        return Optional.of(new MachineMessage.StateTaken(last, at(n.applied)));
+        return Optional.of(new MachineMessage.StateTaken(last, at(n, n.applied)));
     }
 
     /** Offers one state at a time: the next only after the last was adopted or discarded. */
@@ -181,7 +192,7 @@ final class SimDecisions {
         if (!rules.mayTakeOver(o.at(), entry.id())) return;
         takenOver++;
         Ledger.check(
-                o.state().equals(at(entry.index().value())),
+                o.state().readBy(TypeReaders.NONE).equals(at(n, entry.index().value())),
                 "each entry applied once, in order",
                 n.id + " took over another state than its entries make at " + entry.id());
     }

@@ -12,6 +12,7 @@ import io.ringfence.protocol.replica.Checkpoints;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaClock;
 import io.ringfence.protocol.replica.ReplicaLines;
+import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
 import java.util.ArrayList;
@@ -80,6 +81,15 @@ final class SimNode {
 
     /** The process runs a release whose {@code apply} miscounts some entries. */
     boolean faultyApply;
+
+    /** What the process runs, or will run from its next start. */
+    SimRelease release = SimRelease.NONE;
+
+    /** The rules of a process that has a release; otherwise null. */
+    ReplicaRules rules;
+
+    /** Its release was refused, and replaced by the one that its log needs. */
+    boolean refused;
 
     /** The snapshot on disk was corrupted, and there is no newer one yet. */
     boolean corrupt;

@@ -206,6 +206,11 @@ abstract class SimOperations {
         world().mark(n);
     }
 
+    final void activate(SimNode n) {
+        recorded("activate", n);
+        world().activate(n);
+    }
+
     final void read(SimNode n) {
         recorded("read", n);
         world().read(n);

@@ -11,6 +11,7 @@ final class SimResult {
         run.count("rule steps", run.world().ruleSteps());
         run.count("entries committed", ledger.committedEntries());
         run.count("writes done", ledger.done());
+        run.count("requests that awaited an upgrade", run.world().clients().awaitedUpgrades());
         run.count("groups recovered", ledger.recoveries());
         run.count("membership changes", ledger.changes());
         run.count("timestamps from reservations", ledger.timestamps().byLeaders());

@@ -33,6 +33,7 @@ final class Simulation extends SimTurns {
                     SimMembers::new,
                     SimDisaster::new,
                     SimDivergence::new,
+                    SimReleases::new,
                     SimReplicaFaults::new,
                     SimStall::new,
                     SimHeaps::new,

@@ -421,6 +421,12 @@ public enum Mutant {
     FULL_FOLLOWER_IGNORED(GrowthMutants.FULL_FOLLOWER_IGNORED),
     /** A full group rejects the retry of a command that it has applied. */
     RETRY_REJECTED_AS_FULL(GrowthMutants.RETRY_REJECTED_AS_FULL),
+    /** A leader considers only the shapes of the members that are connected. */
+    ACTIVE_SHAPE_IGNORED(ReleaseMutants.ACTIVE_SHAPE_IGNORED),
+    /** A shape is activated once a majority has it. */
+    ACTIVATED_BY_MAJORITY(ReleaseMutants.ACTIVATED_BY_MAJORITY),
+    /** A release is activated although that was left to an operator. */
+    OPERATOR_NOT_AWAITED(ReleaseMutants.OPERATOR_NOT_AWAITED),
     /** A leader holds requests again that already wait. */
     HELD_AGAIN(LogMutants.HELD_AGAIN),
     /** A leader appends commands whatever the limit of its log. */

@@ -74,6 +74,10 @@ class MutantTest {
     private static final Set<Mutant> OF_LOGS =
             EnumSet.range(Mutant.LOG_UNLIMITED, Mutant.TRANSFER_NOT_AWAITED);
 
+    /** Only runs with releases can find these. */
+    private static final Set<Mutant> OF_RELEASES =
+            EnumSet.range(Mutant.ACTIVE_SHAPE_IGNORED, Mutant.OPERATOR_NOT_AWAITED);
+
     static Stream<Mutant> foundByChance() {
         return EnumSet.complementOf(EnumSet.copyOf(SCRIPTED)).stream();
     }
@@ -103,6 +107,10 @@ class MutantTest {
         }
         if (mutant == Mutant.HELD_AGAIN) draws.with("holds", true);
         if (OF_HEAPS.contains(mutant)) draws.with("full heaps", true);
+        draws.with("releases", OF_RELEASES.contains(mutant));
+        if (OF_RELEASES.contains(mutant)) {
+            draws.with("decisions", true).with("data format of steps", true);
+        }
         return draws;
     }
 

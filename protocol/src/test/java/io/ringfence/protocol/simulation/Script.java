@@ -139,6 +139,10 @@ final class Script {
             case "alter" -> world.faults().alter(node(w[1]));
             case "miscount" -> node(w[1]).faultyApply = true;
             case "correct" -> node(w[1]).faultyApply = false;
+            case "deploy" ->
+                    node(w[1]).release =
+                            new SimRelease(Integer.parseInt(w[2]), Boolean.parseBoolean(w[3]));
+            case "activate" -> world.activate(node(w[1]));
             case "misapply" -> world.faults().misapply(node(w[1]));
             case "flip" ->
                     world.faults()

@@ -54,6 +54,7 @@ class SimulationTest {
                     Map.entry("states taken over", 100),
                     Map.entry("timers fired", 50),
                     Map.entry("events acknowledged", 50),
+                    Map.entry("releases activated", 10),
                     Map.entry("cores checked", 40));
 
     /** The same for the events that only many seeds are sure to reach. */
@@ -62,6 +63,9 @@ class SimulationTest {
                     Map.entry("timestamps from reservations", 100),
                     Map.entry("membership changes", 100),
                     Map.entry("timers postponed", 25),
+                    Map.entry("requests that awaited an upgrade", 20),
+                    Map.entry("rollbacks", 10),
+                    Map.entry("releases refused", 5),
                     Map.entry("commands rejected by a full group", 100),
                     Map.entry("commands taken by a full group", 100),
                     Map.entry("retries in a full group", 2),

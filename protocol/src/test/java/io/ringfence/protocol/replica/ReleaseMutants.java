@@ -1,0 +1,33 @@
+package io.ringfence.protocol.replica;
+
+import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.types.TypeShape;
+
+/** Mutants that each disable one of the rules of a rollout. */
+final class ReleaseMutants {
+    private ReleaseMutants() {}
+
+    static final SafetyRules ACTIVE_SHAPE_IGNORED =
+            new SafetyRules() {
+                @Override
+                public TypeShape shapeOfAbsent(Log log) {
+                    return TypeShape.NONE;
+                }
+            };
+
+    static final SafetyRules ACTIVATED_BY_MAJORITY =
+            new SafetyRules() {
+                @Override
+                public boolean agreeOnShape(int alike, int members) {
+                    return 2 * alike > members;
+                }
+            };
+
+    static final SafetyRules OPERATOR_NOT_AWAITED =
+            new SafetyRules() {
+                @Override
+                public boolean leavesToOperator(boolean manual) {
+                    return false;
+                }
+            };
+}
