@@ -26,10 +26,10 @@ class SettingsPageTest {
     private static final List<String> COMMON =
             List.of(
                     """
-                    replica profile actor-system join reader shutdown-hook status.page heap.full
-                    heap.budget leader.command-size reply-size registry.value-bytes-max read-lease
-                    sessions.time-to-live sessions.open snapshots.every-entries outbox.size
-                    outbox.call-timeout downing.replica-margin http.allowed-hosts
+                    replica profile actor-system join reader activation shutdown-hook status.page
+                    heap.full heap.budget leader.command-size reply-size registry.value-bytes-max
+                    read-lease sessions.time-to-live sessions.open snapshots.every-entries
+                    outbox.size outbox.call-timeout downing.replica-margin http.allowed-hosts
                     embedded-postgres.binaries-directory
                     """
                             .split("\\s+"));

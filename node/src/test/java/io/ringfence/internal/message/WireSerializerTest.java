@@ -15,6 +15,7 @@ import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.internal.replica.Messages;
 import io.ringfence.internal.replica.ReplicaFixture;
@@ -33,6 +34,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
@@ -79,7 +81,9 @@ class WireSerializerTest {
         samples.add(new ReplicaMessage.Deliver(leader.getRef(), Messages.probe()));
         samples.add(new ReplicaMessage.DeliverChunk(Messages.piece()));
         samples.add(new LeaderMessage.Answered(answer()));
-        samples.add(new LeaderMessage.Answered(answerAfterClockStep()));
+        for (int format = SteadyTime.FORMAT; format <= MachineFormats.HIGHEST; format++) {
+            samples.add(new LeaderMessage.Answered(answerAfterClockStep(format)));
+        }
         samples.add(new LeaderMessage.Submit(1, payload, Optional.empty(), router.getRef()));
         samples.add(new LeaderMessage.Submit(2, payload, Optional.of(SESSION), router.getRef()));
         samples.add(new LeaderMessage.OpenSession(6, router.getRef()));
@@ -161,10 +165,11 @@ class WireSerializerTest {
         return new Response.VoteTaken(from, Term.of(2), ReplicaFixture.L1, ReplicaFixture.L2);
     }
 
-    private static Response answerAfterClockStep() {
+    private static Response answerAfterClockStep(int format) {
         EntryId at = EntryId.of(2, 7);
         LogPosition base =
-                new LogPosition(at, 9_000, 0, List.of(), Optional.empty(), 1, List.of(), 3, 800);
+                new LogPosition(
+                        at, 9_000, 0, List.of(), Optional.empty(), 1, List.of(), format, 800);
         return new Response.FetchMismatch(
                 answer().from(), Term.of(2), ReplicaFixture.L1, at, at.index(), base);
     }
