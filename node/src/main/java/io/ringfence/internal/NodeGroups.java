@@ -165,15 +165,17 @@ public final class NodeGroups {
             Group<S, C, R> group, Supplier<GroupTypes> types) {
         Started<?, ?> before = started.get(group.name());
         if (before != null) return existingHandle(before, group);
-        GroupContext shared =
-                createContext(roster(group), group.machine(), types.get(), Optional.empty());
+        Roster roster = roster(group);
+        GroupTypes own = types.get();
+        StateMachine<S, C, R> machine = own.withDefaults(group.machine());
+        GroupContext shared = createContext(roster, machine, own, Optional.empty());
         verdicts.add(
                 shared.decisions()
                         .types()
                         .verdict()
                         .thenApply(why -> why.map(text -> group.name() + ": " + text)));
         hosted.started(group.name());
-        LocalGroupHandle<C, R> handle = start(group, shared);
+        LocalGroupHandle<C, R> handle = startHandle(machine, shared);
         reachability.addGroup(
                 group.name(),
                 () -> shared.members().voters(),
@@ -217,11 +219,13 @@ public final class NodeGroups {
         TypeProblems.log(group);
         GroupTypes types = types(group);
         var table = local(tableOf(group), types::forTable);
+        GroupTypes activated = table.running().shared().decisions().types();
         NodePartitions<C, R> partitions =
                 new NodePartitions<>(
                         new PartitionHost<>(
                                 system,
-                                (EventSourcedMachine<?, C, ?, R>) group.machine(),
+                                (EventSourcedMachine<?, C, ?, R>)
+                                        activated.withDefaults(group.machine()),
                                 group.partitions(),
                                 group.voters(),
                                 table.running(),
@@ -262,15 +266,15 @@ public final class NodeGroups {
                 Roster roster,
                 Supplier<Set<ReplicaId>> peers,
                 Supplier<GroupRelease> activated) {
+            GroupTypes own = types.forPartition(activated);
+            StateMachine<?, C, R> bound = own.withDefaults(machine);
             GroupContext shared;
             synchronized (NodeGroups.this) {
-                shared =
-                        createContext(
-                                roster, machine, types.forPartition(activated), Optional.of(peers));
+                shared = createContext(roster, bound, own, Optional.of(peers));
             }
             hosted.partitionStarted();
             LocalGroupHandle<C, R> handle =
-                    spawn(machine, shared, GroupNodes.nameOf(roster.group()) + "." + ++runs);
+                    spawn(bound, shared, GroupNodes.nameOf(roster.group()) + "." + ++runs);
             handle.guardMembers(
                     (change, within) -> CompletableFuture.completedFuture(Optional.of(PLANNED)));
             return handle.running();
@@ -364,8 +368,9 @@ public final class NodeGroups {
 
     /** The built-in state machine needs an entry when keys expire in a group without writes. */
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the same machine has the same types
-    private <S, C, R> LocalGroupHandle<C, R> start(Group<S, C, R> group, GroupContext shared) {
-        if (group.machine() != Suite.machine()) return start(group.machine(), shared);
+    private <S, C, R> LocalGroupHandle<C, R> startHandle(
+            StateMachine<S, C, R> machine, GroupContext shared) {
+        if (machine != Suite.machine()) return start(machine, shared);
         KeyExpiry expiry = new KeyExpiry();
         LocalGroupHandle<SuiteCommand, SuiteReply> handle = start(expiry.machine(), shared);
         expiry.keep(system, handle);

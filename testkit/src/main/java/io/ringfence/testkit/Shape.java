@@ -2,6 +2,8 @@ package io.ringfence.testkit;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.ringfence.api.internal.values.Fields;
+import io.ringfence.api.internal.values.KotlinClass;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -39,13 +41,19 @@ record Shape(List<Field> fields, Constructor<?> constructor) {
         List<Field> fields =
                 Arrays.stream(type.getDeclaredFields())
                         .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                        .filter(field -> !Fields.isDelegate(field))
                         .toList();
         if (!fields.stream().allMatch(Field::trySetAccessible)) return Optional.empty();
         Object[] types = fields.stream().map(Field::getType).toArray();
+        KotlinClass kotlin = KotlinClass.of(type);
         return Arrays.stream(type.getDeclaredConstructors())
                 .filter(each -> Arrays.equals(each.getParameterTypes(), types))
                 // A private constructor of a class may rely on validation in its callers.
-                .filter(each -> type.isRecord() || !Modifier.isPrivate(each.getModifiers()))
+                .filter(
+                        each ->
+                                type.isRecord()
+                                        || !Modifier.isPrivate(each.getModifiers())
+                                        || (kotlin != null && kotlin.hasValueClass()))
                 .filter(Constructor::trySetAccessible)
                 .findFirst()
                 .map(constructor -> new Shape(fields, constructor));
@@ -85,6 +93,11 @@ record Shape(List<Field> fields, Constructor<?> constructor) {
     /** Empty when the constructor rejects the values. */
     Optional<Object> create(List<Object> values) {
         try {
+            KotlinClass kotlin = KotlinClass.of(constructor.getDeclaringClass());
+            for (int i = 0; kotlin != null && i < fields.size(); i++) {
+                KotlinClass.Property property = kotlin.property(fields.get(i));
+                if (property != null && !property.check(values.get(i))) return Optional.empty();
+            }
             return Optional.of(constructor.newInstance(values.toArray()));
         } catch (InvocationTargetException e) {
             return Optional.empty();

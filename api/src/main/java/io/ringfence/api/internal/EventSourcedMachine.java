@@ -13,6 +13,7 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.JsonSnapshots;
+import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.protocol.EntryId;
@@ -65,7 +66,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         this.partition = partition;
         this.format = DataFormat.CURRENT;
         this.formats = new ArrayList<>();
-        for (int each = DataFormat.FIRST; each <= DataFormat.CURRENT; each++) {
+        for (int each = DataFormat.FIRST; each <= MachineFormats.HIGHEST; each++) {
             formats.add(new EventSourcedMachine<>(this, each));
         }
     }
@@ -83,6 +84,13 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     /** The same state machine for one partition. It shares the codecs with this one. */
     public EventSourcedMachine<S, C, E, R> in(Partition one) {
         return new EventSourcedMachine<>(definition, codec, events, snapshots, one);
+    }
+
+    /** See {@link MachineFormats#with}. */
+    EventSourcedMachine<S, C, E, R> with(
+            Supplier<MissingFields> stored, Codec<C, R> commands, SnapshotCodec<S> state) {
+        return new EventSourcedMachine<>(
+                definition, commands, DataFormat.with(stored, events), state, partition);
     }
 
     public static boolean isPartitioned(StateMachine<?, ?, ?> machine) {
@@ -125,7 +133,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     /** The same state machine, with codecs that write and read that data format. */
     public EventSourcedMachine<S, C, E, R> in(int format) {
-        return formats.get(Math.min(format, DataFormat.CURRENT));
+        return formats.get(Math.min(format, MachineFormats.HIGHEST));
     }
 
     public EventSourced<S, C, E, R> definition() {

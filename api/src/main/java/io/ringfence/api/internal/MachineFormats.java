@@ -2,9 +2,13 @@ package io.ringfence.api.internal;
 
 import io.ringfence.api.Codec;
 import io.ringfence.api.JsonCodec;
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.JsonCommands;
+import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.protocol.types.TypeShape;
+import java.util.function.Supplier;
 
 /** Finds out which data formats the codecs of a state machine have: see {@link DataFormat}. */
 public final class MachineFormats {
@@ -16,6 +20,22 @@ public final class MachineFormats {
     public static <C, R> Codec<C, R> in(int format, Codec<C, R> codec) {
         JsonCommands<C, R> json = json(codec);
         return json == null ? codec : json.in(format);
+    }
+
+    /**
+     * The state machine with codecs that read and write by the defaults that a group has stored.
+     */
+    public static <S, C, R> StateMachine<S, C, R> with(
+            Supplier<MissingFields> stored, StateMachine<S, C, R> machine) {
+        JsonCommands<C, R> json = json(machine.codec());
+        Codec<C, R> codec =
+                json == null
+                        ? machine.codec()
+                        : new JsonCommands<>(json.command().with(stored), json.reply());
+        SnapshotCodec<S> snapshots = DataFormat.with(stored, machine.snapshots());
+        return machine instanceof EventSourcedMachine<S, C, ?, R> sourced
+                ? sourced.with(stored, codec, snapshots)
+                : new WithCodecs<>(machine, codec, snapshots);
     }
 
     /** False for a user's own codec. */

@@ -13,6 +13,8 @@ import java.util.TreeSet;
 
 /** Finds what one shape can write and another cannot read. Both are walked side by side. */
 public final class TypeComparison {
+    private static final String NULL = "null";
+
     /** Each reads the ones before it. A missing primitive is 0, and a missing wrapper is null. */
     private static final List<List<String>> WIDENING =
             List.of(
@@ -49,6 +51,11 @@ public final class TypeComparison {
         public String subject() {
             if (name().equals(role)) return "the type of the " + role;
             return "the " + (owner.contains("[") ? Form.RECORD : form).member() + " " + name();
+        }
+
+        /** Whether the reader lacks only the null of this field. */
+        public boolean isOfNull() {
+            return written.equals(NULL);
         }
 
         /** Whether the reader reads that number, although it has a smaller type for it. */
@@ -91,7 +98,7 @@ public final class TypeComparison {
         return List.copyOf(gaps);
     }
 
-    /** The reader's name of each written member that it reads. */
+    /** The reader's name of each written member that it has, with whatever type. */
     public SortedMap<String, String> counterparts() {
         return new TreeMap<>(counterparts);
     }
@@ -100,12 +107,16 @@ public final class TypeComparison {
         Type type = written.types().get(owner);
         String from = type.members().get(member);
         String to = reader.types().get(readersOwner).members().get(member);
+        if (to != null) counterparts.put(owner + "." + member, readersOwner + "." + member);
         if (to == null || !reads(from, to)) {
             Optional<String> read = Optional.ofNullable(to).map(name -> label(reader, name));
             gaps.add(new Gap(role, type.form(), owner, member, label(written, from), read));
             return;
         }
-        counterparts.put(owner + "." + member, readersOwner + "." + member);
+        if (reader.types().get(readersOwner).nonNull().contains(member)
+                && !type.nonNull().contains(member)) {
+            gaps.add(new Gap(role, type.form(), owner, member, NULL, Optional.of("non-null")));
+        }
         boolean nested = written.types().containsKey(from) && reader.types().containsKey(to);
         if (!nested || !seen.add(role + " " + from + " " + to)) return;
         for (Map.Entry<String, String> each : written.types().get(from).members().entrySet()) {

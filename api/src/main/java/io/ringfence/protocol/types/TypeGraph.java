@@ -2,8 +2,11 @@ package io.ringfence.protocol.types;
 
 import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Types by their names. The names of members are those in the JSON. The names of types only connect
@@ -29,6 +32,9 @@ public record TypeGraph(SortedMap<String, Type> types) {
     public static final String KEY = "key";
 
     public static final String VALUE = "value";
+
+    /** Follows the type of a field that cannot be null. */
+    private static final String NON_NULL = " non-null";
 
     /** What the members of a type are. */
     public enum Form {
@@ -59,21 +65,30 @@ public record TypeGraph(SortedMap<String, Type> types) {
      * One type of the graph.
      *
      * @param members the name of each member's type
+     * @param nonNull the fields that Kotlin declares as not nullable
      */
-    public record Type(Form form, SortedMap<String, String> members) {}
+    public record Type(Form form, SortedMap<String, String> members, SortedSet<String> nonNull) {
+        public Type(Form form, SortedMap<String, String> members) {
+            this(form, members, new TreeSet<>());
+        }
+    }
 
     /** Throws {@link IllegalArgumentException} unless the text is that of a graph. */
     public static TypeGraph parse(String text) {
         SortedMap<String, Type> types = new TreeMap<>();
         Type type = null;
         for (String line : text.lines().toList()) {
-            String[] words = line.split(" ", -1);
             boolean member = type != null && line.startsWith(" ");
+            boolean nonNull = member && line.endsWith(NON_NULL);
+            String[] words =
+                    line.substring(0, line.length() - (nonNull ? NON_NULL.length() : 0))
+                            .split(" ", -1);
             if (words.length != (member ? 3 : 2)) {
                 throw new IllegalArgumentException("neither a type nor a member: " + line);
             }
             if (member) {
                 type.members().put(unescaped(words[1]), unescaped(words[2]));
+                if (nonNull) type.nonNull().add(unescaped(words[1]));
             } else {
                 type = new Type(Form.valueOf(words[1].toUpperCase(Locale.ROOT)), new TreeMap<>());
                 types.put(unescaped(words[0]), type);
@@ -87,11 +102,11 @@ public record TypeGraph(SortedMap<String, Type> types) {
         types.forEach(
                 (name, type) -> {
                     text.append(escaped(name) + " " + type.form().label() + "\n");
-                    type.members()
-                            .forEach(
-                                    (m, of) ->
-                                            text.append(
-                                                    " " + escaped(m) + " " + escaped(of) + "\n"));
+                    for (Map.Entry<String, String> each : type.members().entrySet()) {
+                        text.append(" " + escaped(each.getKey()) + " " + escaped(each.getValue()));
+                        text.append(type.nonNull().contains(each.getKey()) ? NON_NULL : "")
+                                .append('\n');
+                    }
                 });
         return text.toString();
     }

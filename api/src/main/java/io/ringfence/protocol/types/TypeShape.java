@@ -19,6 +19,13 @@ public record TypeShape(String text, SortedMap<String, String> defaults) {
     /** The data format that must be active before the log has a shape. */
     public static final int FORMAT = 4;
 
+    /**
+     * Precedes the default of a class that has a constructor without parameters. Data from before
+     * the first shape may lack such a field too, and the field is written also when it has that
+     * value.
+     */
+    public static final String PRESET = "=";
+
     /** Of a group that has not learnt its shape yet, and of codecs that are the user's own. */
     public static final TypeShape NONE = new TypeShape("");
 
@@ -69,9 +76,14 @@ public record TypeShape(String text, SortedMap<String, String> defaults) {
         if (hasTypesOf(active)) return active;
         TypeComparison comparison = TypeComparison.of(this, active);
         SortedMap<String, String> kept = new TreeMap<>();
+        for (Map.Entry<String, String> each : defaults.entrySet()) {
+            if (active.isEmpty() && each.getValue().startsWith(PRESET))
+                kept.put(each.getKey(), each.getValue());
+        }
         for (TypeComparison.Gap gap : comparison.gaps()) {
             String value = defaults.get(gap.name());
-            if (value != null) kept.put(gap.name(), value);
+            if (value == null || gap.read().isPresent()) continue;
+            kept.put(gap.name(), value.startsWith(PRESET) ? value.substring(1) : value);
         }
         for (Map.Entry<String, String> same : comparison.counterparts().entrySet()) {
             String value = active.defaults.get(same.getValue());

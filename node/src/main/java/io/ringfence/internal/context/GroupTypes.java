@@ -4,7 +4,9 @@ import com.typesafe.config.Config;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.MappedSnapshots;
+import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.protocol.Program;
@@ -29,10 +31,24 @@ public final class GroupTypes {
     /** The types of the replica's data: those of the release, except in a placement table. */
     private final ReleaseTypes data;
 
+    /** The same, as the codecs of {@link #bound} write them. */
+    private volatile ReleaseTypes written;
+
     private final Optional<Supplier<GroupRelease>> group;
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private final CompletableFuture<Void> checked = new CompletableFuture<>();
     private volatile Stored stored;
+
+    /**
+     * The state machine with codecs that follow {@link #missing}; null unless it has Kotlin
+     * classes.
+     */
+    private volatile StateMachine<?, ?, ?> bound;
+
+    private volatile MissingFields missing = MissingFields.UNSHAPED;
+
+    /** The shape that {@link #missing} comes from. */
+    private TypeShape defaultsOf = TypeShape.NONE;
 
     private GroupTypes(
             Program program,
@@ -42,6 +58,7 @@ public final class GroupTypes {
         this.program = program;
         this.release = release;
         this.data = data;
+        this.written = data;
         this.group = group;
         this.stored = new Stored(TypeShape.NONE, data.gate(List.of()));
     }
@@ -89,6 +106,49 @@ public final class GroupTypes {
         return stored.shape();
     }
 
+    /**
+     * The state machine with codecs that know the defaults which the group has stored (ADR 0073).
+     */
+    public <S, C, R> StateMachine<S, C, R> withDefaults(StateMachine<S, C, R> machine) {
+        if (!release.hasKotlin()) return machine;
+        StateMachine<S, C, R> following = MachineFormats.with(() -> missing, machine);
+        if (data.hasKotlin()) bound = following;
+        return following;
+    }
+
+    /** The codec for a snapshot with that shape, which the replica's log does not have yet. */
+    public <S> SnapshotCodec<S> withDefaults(SnapshotCodec<S> codec, TypeShape shape) {
+        if (bound == null || newest(shape).isEmpty()) return codec;
+        MissingFields then = release.missingFields(newest(shape));
+        return DataFormat.with(() -> then, codec);
+    }
+
+    /** A new replica of a partition replays old shapes, while its node knows the active one. */
+    private TypeShape newest(TypeShape own) {
+        if (own.hasTypesOf(release.shape())) return own;
+        return groupRelease().map(GroupRelease::shape).filter(all -> !all.isEmpty()).orElse(own);
+    }
+
+    /**
+     * Takes the defaults from the newest shape. Returns true if data that was read so far has
+     * another meaning by them, which happens only to a replica that is catching up.
+     */
+    @SuppressWarnings("ReferenceEquality") // each write passes here, and the log keeps its instance
+    public boolean followDefaults(TypeShape own) {
+        if (!release.hasKotlin()) return false;
+        TypeShape shape = newest(own);
+        if (shape == defaultsOf) return false;
+        MissingFields before = release.missingFields(defaultsOf);
+        MissingFields after = release.missingFields(shape);
+        defaultsOf = shape;
+        missing = shape.isEmpty() ? MissingFields.UNSHAPED : after;
+        if (bound == null) return false;
+        // Which fields the JSON leaves out depends on the defaults.
+        written = ReleaseTypes.of(bound);
+        stored = new Stored(stored.shape(), written.gate(List.of(stored.shape())));
+        return !before.equals(after);
+    }
+
     /** Whether this release can read the data of a group with that shape. */
     public boolean reads(TypeShape shape) {
         return release.refusals(shape).isEmpty();
@@ -98,7 +158,7 @@ public final class GroupTypes {
     @SuppressWarnings("ReferenceEquality") // each write passes here, and the log keeps its instance
     public boolean follow(TypeShape shape) {
         if (shape != stored.shape()) {
-            stored = new Stored(shape, data.gate(List.of(shape)));
+            stored = new Stored(shape, written.gate(List.of(shape)));
             List<String> reasons = release.refusals(shape);
             if (!reasons.isEmpty()) refuse(String.join("; ", reasons));
         }
@@ -140,7 +200,7 @@ public final class GroupTypes {
 
     /** What a leader with those readers may commit. */
     public TypeLimits limits(TypeReaders readers) {
-        return new TypeLimits(readers, data.gate(readers.shapes()));
+        return new TypeLimits(readers, written.gate(readers.shapes()));
     }
 
     /** Why the reply to a query has to wait for the upgrade. */

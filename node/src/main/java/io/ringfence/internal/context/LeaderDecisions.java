@@ -5,6 +5,7 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.protocol.EntryId;
@@ -244,10 +245,13 @@ public final class LeaderDecisions {
             if (version == 0) return new Prepared(command, this);
             Content.Command c = (Content.Command) command.content();
             try {
-                Object read =
-                        codecs.get(Math.min(format, DataFormat.CURRENT))
-                                .decodeCommand(c.payload().toByteArray());
-                return new Prepared(command.attachDecoded(read), this, limits.ofCommand(read));
+                Codec<?, ?> codec = codecs.get(Math.min(format, DataFormat.CURRENT));
+                Object read = codec.decodeCommand(c.payload().toByteArray());
+                Entry entry =
+                        limits.gate().isOpen(ReleaseTypes.COMMANDS)
+                                ? command
+                                : encodedAgain(command, codec);
+                return new Prepared(entry.attachDecoded(read), this, limits.ofCommand(read));
             } catch (Throwable e) {
                 Optional<String> early =
                         MachineFormats.isJson(machine.codec())
@@ -258,6 +262,18 @@ public final class LeaderDecisions {
                 Content refused = Content.Decided.refused(ExceptionText.unreadable(e), c.session());
                 return new Prepared(Entry.of(command.id(), command.stampMillis(), refused), this);
             }
+        }
+
+        /** A client names a new field also when it has its default, which the group leaves out. */
+        private static <C> Entry encodedAgain(Entry entry, Codec<C, ?> codec) {
+            Content.Command sent = (Content.Command) entry.content();
+            Payload bytes =
+                    Payload.wrap(
+                            codec.encodeCommand(codec.decodeCommand(sent.payload().toByteArray())));
+            return Entry.of(
+                    entry.id(),
+                    entry.stampMillis(),
+                    new Content.Command(bytes, sent.session(), sent.metadata()));
         }
 
         @Override

@@ -148,9 +148,8 @@ public final class Inspector {
                                             children.all()
                                                     .filter(
                                                             child ->
-                                                                    new ValueJson()
-                                                                            .key(child.key())
-                                                                            .equals(key))
+                                                                    ValueJson.isKey(
+                                                                            key, child.key()))
                                                     .findFirst())
                             .orElseThrow(listing::missing)
                             .value();

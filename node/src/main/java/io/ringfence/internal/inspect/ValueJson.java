@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.values.Fields;
+import io.ringfence.api.internal.values.KotlinClass;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.protocol.Payload;
 import java.math.BigDecimal;
@@ -78,7 +80,22 @@ final class ValueJson {
         return key(key, 0);
     }
 
+    /** Whether a step of a path names that key. A value class is also named by its JSON. */
+    static boolean isKey(String step, Object key) {
+        return new ValueJson().key(key).equals(step)
+                || (isValueClass(key) && new ValueJson().of(key).toString().equals(step));
+    }
+
+    private static boolean isValueClass(Object value) {
+        return value != null && KotlinClass.isValue(value.getClass());
+    }
+
     private String key(Object key, int depth) {
+        if (isValueClass(key) && !isPermitted(key.getClass())) {
+            // The content of an unsigned number or a duration is not what it stands for.
+            if (key.getClass().getName().startsWith("kotlin.")) return key(key.toString(), depth);
+            return key(Fields.get(Fields.of(key.getClass()).stored().get(0), key), depth);
+        }
         JsonNode json = of(key, depth);
         return json.isValueNode() ? json.asText() : json.toString();
     }

@@ -30,7 +30,7 @@ public final class OwnedReplica {
     /** This process no longer owns the data, or cannot be sure that it does. */
     record Lost(String cause) implements ReplicaMessage {}
 
-    /** Thrown to restart the replica. */
+    /** Thrown to restart the replica, which then replays its journal. */
     static final class DataLost extends RuntimeException {
         DataLost(String cause) {
             super(cause);

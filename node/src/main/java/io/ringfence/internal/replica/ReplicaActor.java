@@ -306,6 +306,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                             reports.wrote(endedMillis - begunMillis);
                             clock = clock.after(decision.events(), endedMillis);
                             if (isRefused(after)) return;
+                            followDefaults(after);
                             decision.actions().forEach(action -> perform(after, action, leader));
                             publish(after);
                             inbox.open();
@@ -315,6 +316,17 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     /** The inbox of a refused release stays closed until the group's actor stops the replica. */
     private boolean isRefused(ReplicaState state) {
         return !shared.decisions().types().follow(state.log().shape());
+    }
+
+    /** The restart replays the log with the defaults of its newest shape (ADR 0073). */
+    private void followDefaults(ReplicaState state) {
+        boolean changed = shared.decisions().types().followDefaults(state.log().shape());
+        if (changed && (applier.isRestoring() || !applier.applied().equals(EntryId.ZERO))) {
+            String why = "the log has defaults for fields that its older entries lack";
+            context.getLog()
+                    .info("{}: applies its entries again, because {}", shared.replica(), why);
+            throw new OwnedReplica.DataLost(why);
+        }
     }
 
     private void beginWrite(ReplicaDecision decision) {
@@ -458,6 +470,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         volatileState = VolatileState.NONE;
         written = state;
         if (isRefused(state)) return;
+        shared.decisions().types().followDefaults(state.log().shape());
         applier.reset();
         ReplicaDecision decision = rules.on(state, volatileState, new Local.Recovered());
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));

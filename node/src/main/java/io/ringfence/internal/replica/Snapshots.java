@@ -146,7 +146,9 @@ final class Snapshots {
         ActorRef<ReplicaMessage> self = context.getSelf();
         chunks.checkAndDecode(
                 snapshot,
-                DataFormat.in(at.format(), machine.snapshots()),
+                DataFormat.in(
+                        at.format(),
+                        shared.decisions().types().withDefaults(machine.snapshots(), at.shape())),
                 cause -> self.tell(new ReplicaMessage.Undecodable(snapshot.id(), cause)));
     }
 

@@ -54,7 +54,9 @@ enum ContainerKind {
     DESCENDING("descending", () -> sortedBy(Collections.reverseOrder())),
     IGNORING_CASE("ignoringCase", () -> sortedBy(String.CASE_INSENSITIVE_ORDER)),
     /** A set where any collection is declared. */
-    SET("set", () -> List.of(new LinkedHashSet<>(), HashTreePSet.empty()));
+    SET("set", () -> List.of(new LinkedHashSet<>(), HashTreePSet.empty())),
+    /** A hash map or set of kotlinx, whose other maps and sets keep their order. */
+    HASHED("hashed", List::of);
 
     private final String label;
 
@@ -117,6 +119,9 @@ enum ContainerKind {
 
     /** An empty container of this kind that has the declared type; null when there is none. */
     Object empty(Class<?> declared) {
+        if (this == HASHED && KotlinCollections.isDeclared(declared)) {
+            return KotlinCollections.empty(declared, true);
+        }
         boolean map = Map.class.isAssignableFrom(declared);
         for (Object empty : empties.get()) {
             if (declared.isInstance(empty) && (empty instanceof Map) == map) return empty;
@@ -127,6 +132,7 @@ enum ContainerKind {
     /** What a persistent collection is read as unless a kind is named; null for other types. */
     static Object persistentEmpty(Class<?> declared) {
         if (declared == HashTrieMap.class) return HashTrieMap.empty();
+        if (KotlinCollections.isDeclared(declared)) return KotlinCollections.empty(declared, false);
         if (!declared.getPackageName().equals(PMap.class.getPackageName())) return null;
         for (ContainerKind kind : values()) {
             Object empty = kind.empty(declared);

@@ -44,7 +44,7 @@ final class ContainerReader extends DelegatingDeserializer {
     private final boolean map;
     private final boolean filling;
 
-    /** Null unless a type of PCollections is declared, and no module of the user reads it. */
+    /** Null unless a persistent collection is declared, and no module of the user reads it. */
     private final Object persistentEmpty;
 
     ContainerReader(JsonDeserializer<?> elements, JsonForm form, Class<?> declared) {
@@ -122,6 +122,10 @@ final class ContainerReader extends DelegatingDeserializer {
             return written.end();
         }
         if (empty == null) return super.deserialize(in, context);
+        if (KotlinCollections.isDeclared(declared)) {
+            Object builder = KotlinCollections.call(empty, "builder");
+            return KotlinCollections.call(super.deserialize(in, context, builder), "build");
+        }
         if (empty instanceof PStack) {
             // It grows at its front.
             return ConsPStack.from((List<?>) super.deserialize(in, context, new ArrayList<>()));

@@ -27,17 +27,20 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
     private final JsonSerializer<Object> elements;
     private final boolean anyCollection;
 
-    /** The type of a map's keys, or of a collection's elements. */
-    private final JavaType keys;
+    private final JavaType type;
+
+    /** Whether a collection of kotlinx is declared, and is therefore read back as one. */
+    private final boolean ofKotlin;
 
     /** Created on first use, when the mapper is known. */
     private volatile TypedWriter keyWriter;
 
     @SuppressWarnings("unchecked") // it gets only containers of the kind that it was made for
-    ContainerWriter(JsonSerializer<?> elements, JavaType keys, boolean anyCollection) {
+    ContainerWriter(JsonSerializer<?> elements, JavaType type, boolean anyCollection) {
         super(Object.class);
         this.elements = (JsonSerializer<Object>) elements;
-        this.keys = keys;
+        this.type = type;
+        this.ofKotlin = KotlinCollections.isDeclared(type.getRawClass());
         this.anyCollection = anyCollection;
     }
 
@@ -46,7 +49,7 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
             throws JsonMappingException {
         return new ContainerWriter(
                 provider.handleSecondaryContextualization(elements, property),
-                keys,
+                type,
                 property != null && ContainerKind.admitsAnyCollection(property.getType()));
     }
 
@@ -56,7 +59,10 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
         Object inOrder = inOrder(value, out);
         Observer observer = CallAttribute.of(provider, Observer.class);
         Runnable written = observer == null ? null : observer.writing(value, inOrder, out);
-        ContainerKind kind = ContainerKind.of(value, anyCollection);
+        ContainerKind kind =
+                ofKotlin && KotlinCollections.isHashed(value)
+                        ? ContainerKind.HASHED
+                        : ContainerKind.of(value, anyCollection);
         if (kind == ContainerKind.PLAIN) {
             elements.serialize(inOrder, out, provider);
         } else if (value instanceof Map) {
@@ -74,10 +80,12 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
     }
 
     private Object inOrder(Object container, JsonGenerator out) {
+        if (ofKotlin && KotlinCollections.keepsOrder(container)) return container;
         return CanonicalOrder.of(container, () -> keyWriter(out));
     }
 
     private TypedWriter keyWriter(JsonGenerator out) {
+        JavaType keys = type.isMapLikeType() ? type.getKeyType() : type.getContentType();
         if (keyWriter == null) keyWriter = new TypedWriter((ObjectMapper) out.getCodec(), keys);
         return keyWriter;
     }
@@ -120,6 +128,6 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
     @Override
     protected ContainerSerializer<?> _withValueTypeSerializer(TypeSerializer typed) {
         if (!(elements instanceof ContainerSerializer<?> container)) return this;
-        return new ContainerWriter(container.withValueTypeSerializer(typed), keys, anyCollection);
+        return new ContainerWriter(container.withValueTypeSerializer(typed), type, anyCollection);
     }
 }

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import io.ringfence.api.internal.values.Fields;
+import java.lang.reflect.Field;
 
 /** What the current data format assumes of types that have no annotations. */
 final class CurrentAnnotations extends SealedTypes {
@@ -16,6 +19,12 @@ final class CurrentAnnotations extends SealedTypes {
         JsonInclude.Value annotated = super.findPropertyInclusion(property);
         boolean decided = annotated.getValueInclusion() != JsonInclude.Include.USE_DEFAULTS;
         return decided ? annotated : ALWAYS;
+    }
+
+    @Override
+    public boolean hasIgnoreMarker(AnnotatedMember member) {
+        return (member.getMember() instanceof Field field && Fields.isDelegate(field))
+                || super.hasIgnoreMarker(member);
     }
 
     /** An enum whose constants have bodies is sealed. {@link EnumReader} reads its wrapper. */

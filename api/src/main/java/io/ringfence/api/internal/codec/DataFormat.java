@@ -4,6 +4,7 @@ import io.ringfence.api.EventCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.values.Difference;
+import java.util.function.Supplier;
 
 /**
  * The data formats of the default JSON. The log says which one is active, so that all replicas
@@ -14,7 +15,8 @@ public final class DataFormat {
     public static final int FIRST = 0;
 
     /**
-     * The newest format of the JSON. Formats 2 to 4 add kinds of entries, and have the same JSON.
+     * The newest format of the JSON. Formats 2 to 4 add kinds of entries, and have the same JSON,
+     * except for the replies of Kotlin in format 4.
      */
     public static final int CURRENT = 1;
 
@@ -27,6 +29,22 @@ public final class DataFormat {
     public static <S> SnapshotCodec<S> in(int format, SnapshotCodec<S> codec) {
         if (codec instanceof MappedSnapshots<S, ?> mapped) return mapped.in(format);
         return codec instanceof JsonSnapshots<S> json ? json.in(format) : codec;
+    }
+
+    /** The codec with the defaults that a group has stored. */
+    public static <E> EventCodec<E> with(Supplier<MissingFields> stored, EventCodec<E> codec) {
+        return codec instanceof JsonEvents<E> json
+                ? new JsonEvents<>(json.event().with(stored))
+                : codec;
+    }
+
+    /** The codec with the defaults that a group has stored. */
+    public static <S> SnapshotCodec<S> with(
+            Supplier<MissingFields> stored, SnapshotCodec<S> codec) {
+        if (codec instanceof MappedSnapshots<S, ?> mapped) return mapped.with(stored);
+        return codec instanceof JsonSnapshots<S> json
+                ? new JsonSnapshots<>(json.state().with(stored))
+                : codec;
     }
 
     /**

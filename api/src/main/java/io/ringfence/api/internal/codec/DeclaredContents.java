@@ -32,6 +32,8 @@ final class DeclaredContents extends DefaultSerializerProvider {
 
     @Override
     public JavaType constructSpecializedType(JavaType declared, Class<?> actual) {
+        // Its writer has to know that it is read back as a collection of kotlinx.
+        if (KotlinCollections.isDeclared(declared.getRawClass())) return declared;
         JavaType type = super.constructSpecializedType(declared, actual);
         boolean forgotten =
                 declared.isContainerType()

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Creates the instances for which Jackson knows no constructor. A class with final fields, such as
- * a data class of Kotlin, is created as Java's serialization does it, without its constructor. An
- * {@code object} of Kotlin is its one instance.
+ * Creates the instances for which Jackson knows no constructor. A class with final fields is
+ * created as Java's serialization does it, without its constructor. An {@code object} of Kotlin is
+ * its one instance; {@link KotlinInstances} creates Kotlin's other classes.
  */
 final class Instances extends ValueInstantiator.Delegating {
     private final Callable<?> create;
@@ -77,7 +77,7 @@ final class Instances extends ValueInstantiator.Delegating {
     }
 
     /** By reflection, because the compiler warns of each use of the module jdk.unsupported. */
-    private static Constructor<?> withoutConstructor(Class<?> type) {
+    static Constructor<?> withoutConstructor(Class<?> type) {
         try {
             Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
             return (Constructor<?>)

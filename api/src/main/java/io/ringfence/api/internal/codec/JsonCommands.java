@@ -1,12 +1,20 @@
 package io.ringfence.api.internal.codec;
 
 import io.ringfence.api.Codec;
+import io.ringfence.protocol.types.TypeShape;
+import java.util.Arrays;
 
 /**
  * Commands and replies as JSON. Each is read back before it is sent. Equal for the same types, as
  * the codecs of the clients of one group have to be.
+ *
+ * @param wholeReplies whether replies have all fields of their Kotlin classes (ADR 0073)
  */
-public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply) implements Codec<C, R> {
+public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply, boolean wholeReplies)
+        implements Codec<C, R> {
+    /** Ends a reply that has all fields. Earlier builds ignore it. */
+    private static final byte WHOLE = ' ';
+
     /**
      * A cache, because a {@code JsonCodec} holds only its classes, and needs these at each call.
      */
@@ -18,6 +26,10 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply) impleme
                 }
             };
 
+    public JsonCommands(JsonType<C> command, JsonType<R> reply) {
+        this(command, reply, false);
+    }
+
     @SuppressWarnings("unchecked") // each is kept under its own class
     public static <C, R> JsonCommands<C, R> of(Class<C> commands, Class<R> replies) {
         return new JsonCommands<>(
@@ -25,12 +37,12 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply) impleme
     }
 
     public JsonCommands<C, R> in(int format) {
-        return new JsonCommands<>(command.in(format), reply.in(format));
+        return new JsonCommands<>(command.in(format), reply.in(format), format >= TypeShape.FORMAT);
     }
 
     @Override
     public byte[] encodeCommand(C value) {
-        return written(command, value);
+        return written(command.as(MissingFields.Use.COMMAND), value);
     }
 
     /** A command in the log has to fail, or not, as it did when it was first applied. */
@@ -41,17 +53,22 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply) impleme
 
     @Override
     public byte[] encodeReply(R value) {
-        return written(reply, value);
+        return encodeReply(value, 1);
     }
 
     @Override
     public byte[] encodeReply(R value, int version) {
-        return written(reply.forVersion(version), value);
+        if (!wholeReplies || !reply.hasKotlin()) return written(reply.forVersion(version), value);
+        byte[] json = written(reply.as(MissingFields.Use.WHOLE_REPLY), value);
+        byte[] marked = Arrays.copyOf(json, json.length + 1);
+        marked[json.length] = WHOLE;
+        return marked;
     }
 
     @Override
     public R decodeReply(byte[] bytes) {
-        return reply.readKnownFields(bytes);
+        boolean whole = bytes.length > 0 && bytes[bytes.length - 1] == WHOLE;
+        return (whole ? reply.as(MissingFields.Use.WHOLE_REPLY) : reply).readKnownFields(bytes);
     }
 
     /** In the first data format, replicas of earlier builds remember replies without a check. */

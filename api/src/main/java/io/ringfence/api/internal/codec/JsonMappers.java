@@ -29,7 +29,7 @@ public final class JsonMappers {
         CURRENT
     }
 
-    private record Key(Purpose purpose, JsonForm form) {}
+    private record Key(Purpose purpose, JsonForm form, MissingFields missing) {}
 
     private final List<Module> modules;
     private final Map<Key, JsonMapper> built = new ConcurrentHashMap<>();
@@ -40,16 +40,17 @@ public final class JsonMappers {
 
     /** Writes and reads exactly like the builds that support only the first data format. */
     JsonMapper first(JsonForm form) {
-        return built.computeIfAbsent(new Key(Purpose.FIRST, form), this::build);
+        return built.computeIfAbsent(
+                new Key(Purpose.FIRST, form, MissingFields.UNSHAPED), this::build);
     }
 
     /** Reads everything that the first data format wrote, even what those builds cannot read. */
-    JsonMapper readingFirst(JsonForm form) {
-        return built.computeIfAbsent(new Key(Purpose.READING_FIRST, form), this::build);
+    JsonMapper readingFirst(JsonForm form, MissingFields missing) {
+        return built.computeIfAbsent(new Key(Purpose.READING_FIRST, form, missing), this::build);
     }
 
-    JsonMapper current(JsonForm form) {
-        return built.computeIfAbsent(new Key(Purpose.CURRENT, form), this::build);
+    JsonMapper current(JsonForm form, MissingFields missing) {
+        return built.computeIfAbsent(new Key(Purpose.CURRENT, form, missing), this::build);
     }
 
     private JsonMapper build(Key key) {
@@ -73,14 +74,15 @@ public final class JsonMappers {
                 .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
     }
 
-    private static JsonMapper.Builder current(Key key) {
+    private JsonMapper.Builder current(Key key) {
+        KotlinFields kotlin = new KotlinFields(this, key.form(), key.missing());
         JsonMapper mapper = new JsonMapper(unlimited());
         mapper.setSerializerProvider(new DeclaredContents());
         mapper.getSerializerProvider().setNullKeySerializer(new NullKeys.Writer());
         return new JsonMapper.Builder(mapper)
                 .annotationIntrospector(new CurrentAnnotations())
                 .addModule(new JdkValues())
-                .addModule(new ValueModule(key.form(), key.purpose() == Purpose.READING_FIRST));
+                .addModule(new ValueModule(kotlin, key.purpose() == Purpose.READING_FIRST));
     }
 
     /** Reads whatever it writes: the size of a command is limited before it gets here. */

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Writes the values of a type as JSON in one data format, and reads them. Thread-safe. */
@@ -39,12 +40,25 @@ public final class JsonType<T> {
     private final JavaType declared;
     private final boolean first;
 
+    /** Asked at each call, because a replica learns its group's defaults from the log. */
+    private final Supplier<MissingFields> missing;
+
+    private record Cached<V>(MissingFields of, V value) {}
+
     // Created on first use; two threads may each create one.
-    private volatile TypedWriter writer;
-    private volatile ObjectReader reader;
+    private volatile Cached<TypedWriter> writer;
+    private volatile Cached<ObjectReader> reader;
+    private volatile Cached<JsonType<T>> used;
+    private volatile Boolean ofKotlin;
     private volatile FlatRecords flat;
 
-    private JsonType(JsonMappers mappers, JsonForm form, JavaType declared, boolean first) {
+    private JsonType(
+            JsonMappers mappers,
+            JsonForm form,
+            JavaType declared,
+            boolean first,
+            Supplier<MissingFields> missing) {
+        this.missing = missing;
         this.mappers = mappers;
         this.form = form;
         this.declared = declared;
@@ -54,17 +68,56 @@ public final class JsonType<T> {
     /** In the current data format. */
     public static <T> JsonType<T> of(JsonMappers mappers, JsonForm form, Type type) {
         return new JsonType<>(
-                mappers, form, TypeFactory.defaultInstance().constructType(type), false);
+                mappers,
+                form,
+                TypeFactory.defaultInstance().constructType(type),
+                false,
+                () -> MissingFields.UNSHAPED);
     }
 
     JsonType<T> in(int format) {
         boolean wanted = format == DataFormat.FIRST;
-        return wanted == first ? this : new JsonType<>(mappers, form, declared, wanted);
+        return wanted == first ? this : new JsonType<>(mappers, form, declared, wanted, missing);
     }
 
     /** This type for a state machine version. Version 0 implies the first data format. */
     JsonType<T> forVersion(int version) {
-        return version == 0 ? new JsonType<>(mappers, JsonForm.WHOLE, declared, true) : this;
+        return version == 0
+                ? new JsonType<>(mappers, JsonForm.WHOLE, declared, true, missing)
+                : this;
+    }
+
+    /** This type with the defaults that a group has stored. */
+    public JsonType<T> with(Supplier<MissingFields> stored) {
+        return hasKotlin() ? new JsonType<>(mappers, form, declared, first, stored) : this;
+    }
+
+    /** This type for commands or whole replies. */
+    JsonType<T> as(MissingFields.Use use) {
+        if (first || !hasKotlin()) return this;
+        MissingFields now = missing.get();
+        Cached<JsonType<T>> known = used;
+        if (isFor(known, now) && known.value().missing.get().use() == use) return known.value();
+        MissingFields wanted = now.in(use);
+        JsonType<T> type = new JsonType<>(mappers, form, declared, false, () -> wanted);
+        used = new Cached<>(now, type);
+        return type;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each call passes here, and the instance rarely changes
+    private static boolean isFor(Cached<?> cached, MissingFields now) {
+        return cached != null && cached.of() == now;
+    }
+
+    /** Whether a value can contain a Kotlin class. */
+    boolean hasKotlin() {
+        if (ofKotlin == null)
+            ofKotlin = !ShapeWalk.kotlinFieldsOf(in(DataFormat.CURRENT)).isEmpty();
+        return ofKotlin;
+    }
+
+    JsonForm form() {
+        return form;
     }
 
     /**
@@ -79,7 +132,7 @@ public final class JsonType<T> {
     }
 
     JsonMapper mapper() {
-        return first ? mappers.first(form) : mappers.current(form);
+        return first ? mappers.first(form) : mappers.current(form, missing.get());
     }
 
     /** The type as the mapper sees it: its modules may describe a type differently. */
@@ -99,8 +152,12 @@ public final class JsonType<T> {
     }
 
     private TypedWriter writer() {
-        if (writer == null) writer = new TypedWriter(mapper(), type());
-        return writer;
+        MissingFields now = missing.get();
+        Cached<TypedWriter> known = writer;
+        if (isFor(known, now)) return known.value();
+        TypedWriter created = new TypedWriter(mapper(), type());
+        writer = new Cached<>(now, created);
+        return created;
     }
 
     private FlatRecords flat() {
@@ -115,11 +172,13 @@ public final class JsonType<T> {
 
     /** Reads all that {@link #write} gives in this data format. */
     ObjectReader reader() {
-        if (reader == null) {
-            JsonMapper mapper = first ? mappers.readingFirst(form) : mapper();
-            reader = mapper.readerFor(rebuilt(declared, mapper.getTypeFactory()));
-        }
-        return reader;
+        MissingFields now = missing.get();
+        Cached<ObjectReader> known = reader;
+        if (isFor(known, now)) return known.value();
+        JsonMapper mapper = first ? mappers.readingFirst(form, now) : mapper();
+        ObjectReader created = mapper.readerFor(rebuilt(declared, mapper.getTypeFactory()));
+        reader = new Cached<>(now, created);
+        return created;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.ringfence.api.internal.codec;
 import io.ringfence.api.SnapshotCodec;
 import java.util.Iterator;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Stores only a part of a state, and derives the rest when a snapshot is read. */
 public record MappedSnapshots<S, T>(
@@ -10,6 +11,10 @@ public record MappedSnapshots<S, T>(
         implements SnapshotCodec<S> {
     MappedSnapshots<S, T> in(int format) {
         return new MappedSnapshots<>(DataFormat.in(format, codec), stored, derived);
+    }
+
+    MappedSnapshots<S, T> with(Supplier<MissingFields> defaults) {
+        return new MappedSnapshots<>(DataFormat.with(defaults, codec), stored, derived);
     }
 
     /** See {@link DataFormat#upgraded}. */

@@ -5,10 +5,12 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import io.ringfence.api.internal.values.KotlinClass;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -26,23 +28,39 @@ final class OmittedFields {
     private OmittedFields() {}
 
     static List<BeanPropertyWriter> of(
-            BeanDescription type, List<BeanPropertyWriter> fields, JsonForm form) {
+            SerializationConfig config,
+            BeanDescription type,
+            List<BeanPropertyWriter> fields,
+            KotlinFields kotlin) {
+        JsonForm form = kotlin.form();
+        Map<String, KotlinClass.Property> properties = KotlinFields.of(config, type);
+        boolean ofKotlin = !properties.isEmpty() && KotlinFields.isCreated(type);
         Set<String> parameters = new HashSet<>();
         for (BeanPropertyDefinition property : type.findProperties()) {
             if (property.hasConstructorParameter()) parameters.add(property.getName());
         }
-        boolean blank = type.isRecordType() || (parameters.isEmpty() && Instances.isBlank(type));
+        boolean blank =
+                type.isRecordType()
+                        || (parameters.isEmpty() && Instances.isBlank(type))
+                        || (ofKotlin && type.findDefaultConstructor() == null);
         boolean constructed = !blank && parameters.isEmpty() && type.getType().isConcrete();
         Object initial = constructed ? type.instantiateBean(true) : null;
         List<BeanPropertyWriter> writers = new ArrayList<>();
         for (BeanPropertyWriter field : fields) {
             if (isDecided(field)) {
                 writers.add(field);
-            } else if (blank || parameters.contains(field.getName())) {
-                writers.add(new Omitting(field, isBlank(field.getType(), form)));
-            } else {
-                writers.add(new Omitting(field, isInitial(field, initial, form)));
+                continue;
             }
+            Predicate<Object> omitted =
+                    blank || parameters.contains(field.getName())
+                            ? isBlank(field.getType(), form)
+                            : isInitial(field, initial, form);
+            if (ofKotlin && properties.containsKey(field.getName())) {
+                omitted =
+                        kotlin.omitted(
+                                type, properties.get(field.getName()), field.getType(), omitted);
+            }
+            writers.add(new Omitting(field, omitted));
         }
         return writers;
     }
@@ -59,11 +77,14 @@ final class OmittedFields {
     }
 
     /** What a missing field is read as where no initializer gives it a value. */
-    private static Predicate<Object> isBlank(JavaType type, JsonForm form) {
+    static Predicate<Object> isBlank(JavaType type, JsonForm form) {
         Class<?> raw = type.getRawClass();
         if (raw.isPrimitive()) return ClassUtil.defaultValue(raw)::equals;
         if (Optionals.emptyOf(raw) != null) return Optionals.emptyOf(raw)::equals;
         if (!form.readsMissingAsEmpty(raw)) return Objects::isNull;
+        if (KotlinCollections.isDeclared(raw)) {
+            return value -> isEmpty(value) && !KotlinCollections.isHashed(value);
+        }
         boolean any = ContainerKind.admitsAnyCollection(type);
         Object empty = ContainerKind.persistentEmpty(raw);
         ContainerKind kind = empty == null ? ContainerKind.PLAIN : ContainerKind.of(empty, false);

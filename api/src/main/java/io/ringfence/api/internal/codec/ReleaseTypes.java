@@ -8,8 +8,14 @@ import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeComparison.Gap;
 import io.ringfence.protocol.types.TypeGraph.Form;
 import io.ringfence.protocol.types.TypeShape;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The types of this release, and how they differ from those of another (ADR 0072). Thread-safe. */
 public final class ReleaseTypes {
@@ -20,16 +26,25 @@ public final class ReleaseTypes {
     public static final String STATE = "state";
 
     /** Of a state machine whose codecs are all its own. */
-    public static final ReleaseTypes NONE = new ReleaseTypes(new ShapeWalk(), Set.of());
+    public static final ReleaseTypes NONE = new ReleaseTypes(new ShapeWalk(), Set.of(), List.of());
 
     private final ShapeWalk walk;
     private final Set<String> retired;
     private final TypeShape shape;
 
-    private ReleaseTypes(ShapeWalk walk, Set<String> retired) {
+    /** The fields of Kotlin classes in commands. */
+    private final Collection<KotlinField> sent;
+
+    private ReleaseTypes(ShapeWalk walk, Set<String> retired, Collection<KotlinField> sent) {
+        this.sent = sent;
         this.walk = walk;
         this.retired = Set.copyOf(retired);
-        this.shape = new TypeShape(walk.graph().text());
+        SortedMap<String, String> defaults = new TreeMap<>();
+        walk.kotlinFields()
+                .forEach(
+                        (name, field) ->
+                                field.defaultJson().ifPresent(json -> defaults.put(name, json)));
+        this.shape = new TypeShape(walk.graph().text(), defaults);
     }
 
     public static ReleaseTypes of(StateMachine<?, ?, ?> machine) {
@@ -46,7 +61,27 @@ public final class ReleaseTypes {
             walk.add(COMMANDS, commands.command());
             walk.add(REPLIES, commands.reply());
         }
-        return new ReleaseTypes(walk, machine.retired());
+        return new ReleaseTypes(
+                walk,
+                machine.retired(),
+                commands == null ? List.of() : ShapeWalk.kotlinFieldsOf(commands.command()));
+    }
+
+    public boolean hasKotlin() {
+        return !walk.kotlinFields().isEmpty();
+    }
+
+    /** What a missing field means to this release, in a group whose newest shape is that one. */
+    public MissingFields missingFields(TypeShape stored) {
+        Map<MissingFields.Place, String> defaults = new HashMap<>();
+        shape.activatedAfter(stored)
+                .defaults()
+                .forEach(
+                        (name, json) -> {
+                            KotlinField field = walk.kotlinFields().get(name);
+                            if (field != null) defaults.put(field.place(), json);
+                        });
+        return new MissingFields(MissingFields.Use.STORED, true, Map.copyOf(defaults));
     }
 
     public TypeShape shape() {
@@ -60,12 +95,40 @@ public final class ReleaseTypes {
 
     /** Why this release must not run in a group with that shape: a sentence for each name. */
     public List<String> refusals(TypeShape stored) {
-        if (shape.hasTypesOf(stored)) return List.of();
-        return TypeComparison.of(stored, shape).gaps().stream()
-                .filter(gap -> !retired.contains(gap.name()))
-                .map(ReleaseTypes::refusal)
+        if (shape.hasTypesOf(stored)) return lostDefaults(stored).toList();
+        Stream<String> unreadable =
+                TypeComparison.of(stored, shape).gaps().stream()
+                        .filter(gap -> !retired.contains(gap.name()))
+                        .map(ReleaseTypes::refusal);
+        return Stream.of(unreadable, unusableAdditions(stored), lostDefaults(stored))
+                .flatMap(all -> all)
                 .distinct()
                 .toList();
+    }
+
+    private Stream<String> unusableAdditions(TypeShape stored) {
+        return TypeComparison.of(shape, stored).gaps().stream()
+                .filter(gap -> gap.read().isEmpty() && walk.kotlinFields().containsKey(gap.name()))
+                .flatMap(
+                        gap ->
+                                walk.kotlinFields().get(gap.name()).whyNotAdded().stream()
+                                        .map(why -> "the new field " + gap.name() + " " + why));
+    }
+
+    /** A client would leave out a 0 that the group reads as the stored default. */
+    private Stream<String> lostDefaults(TypeShape stored) {
+        Map<MissingFields.Place, String> defaults = missingFields(stored).defaults();
+        return sent.stream()
+                .filter(field -> defaults.containsKey(field.place()) && field.isOmittedByClients())
+                .map(
+                        field ->
+                                "the field "
+                                        + field.owner().getBeanClass().getSimpleName()
+                                        + "."
+                                        + field.property().field().getName()
+                                        + " of a command has lost its default, by which the group"
+                                        + " reads commands that lack it: keep a default other than"
+                                        + " null, 0, false or empty");
     }
 
     private static String refusal(Gap gap) {
@@ -78,6 +141,11 @@ public final class ReleaseTypes {
                     + " is the key of a map, and has lost its constructor that takes a String: keep"
                     + " that constructor"
                     + retire;
+        }
+        if (gap.isOfNull()) {
+            return gap.subject()
+                    + " is no longer nullable: keep it nullable"
+                    + retire.replace("contains it", "has a null in it");
         }
         if (gap.read().isPresent()) {
             return "%s was changed from %s to %s: keep its type, and add the new type under another name%s"

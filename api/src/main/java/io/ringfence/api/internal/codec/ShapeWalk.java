@@ -1,6 +1,7 @@
 package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -15,11 +16,13 @@ import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import io.ringfence.api.internal.values.KotlinClass;
 import io.ringfence.protocol.types.TypeGraph;
 import io.ringfence.protocol.types.TypeGraph.Form;
 import java.lang.reflect.Array;
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,13 +56,32 @@ final class ShapeWalk {
     /** Roles with different mappers may write one class differently. A kind may be a choice too. */
     private record Known(JsonMapper mapper, JavaType type, Form form) {}
 
+    /**
+     * The value of a field that is null and left out, which a reader of Kotlin may still reject.
+     */
+    record OmittedNull() {}
+
     private final SortedMap<String, TypeGraph.Type> types = new TreeMap<>();
     private final Map<String, Parts> parts = new HashMap<>();
     private final Map<Known, String> names = new HashMap<>();
+    private final Map<String, KotlinField> kotlin = new TreeMap<>();
+    private JsonType<?> root;
     private JsonMapper mapper;
     private int depth;
 
+    static Collection<KotlinField> kotlinFieldsOf(JsonType<?> root) {
+        ShapeWalk walk = new ShapeWalk();
+        walk.add(TypeGraph.ROOT, root);
+        return walk.kotlin.values();
+    }
+
+    /** By their names in the graph, such as {@code Order.note}. */
+    Map<String, KotlinField> kotlinFields() {
+        return kotlin;
+    }
+
     void add(String role, JsonType<?> root) {
+        this.root = root;
         mapper = root.mapper();
         if (types.isEmpty()) define(TypeGraph.ROOT, Form.RECORD, (value, test) -> false);
         types.get(TypeGraph.ROOT).members().put(role, nameOf(root.type(), role));
@@ -167,16 +189,33 @@ final class ShapeWalk {
                             ? TypeGraph.CUSTOM
                             : nameOf(field.getType(), name + "." + field.getName()));
         }
+        addKotlinFields(type, name, fields);
         return name;
+    }
+
+    private void addKotlinFields(JavaType type, String name, List<BeanPropertyWriter> fields) {
+        if (KotlinClass.of(type.getRawClass()) == null) return;
+        BeanDescription owner = mapper.getSerializationConfig().introspect(type);
+        Map<String, KotlinClass.Property> properties =
+                KotlinFields.of(mapper.getSerializationConfig(), owner);
+        for (BeanPropertyWriter field : fields) {
+            KotlinClass.Property property = properties.get(field.getName());
+            if (property == null) continue;
+            kotlin.put(
+                    name + "." + field.getName(),
+                    new KotlinField(root, owner, property, field.getType()));
+            if (property.nonNull() && !field.getType().isPrimitive())
+                types.get(name).nonNull().add(field.getName());
+        }
     }
 
     private static boolean anyWritten(
             List<BeanPropertyWriter> fields, Object owner, BiPredicate<String, Object> test) {
         for (BeanPropertyWriter field : fields) {
             Object value = field.getMember().getValue(owner);
-            if (OmittedFields.isWritten(field, value) && test.test(field.getName(), value)) {
-                return true;
-            }
+            boolean written = OmittedFields.isWritten(field, value);
+            if (!written && value != null) continue;
+            if (test.test(field.getName(), written ? value : new OmittedNull())) return true;
         }
         return false;
     }

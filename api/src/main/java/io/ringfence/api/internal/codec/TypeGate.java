@@ -102,10 +102,12 @@ public final class TypeGate {
         boolean finds(String owner, String member, Object declared, boolean inKey) {
             // A subclass that no annotation names is written as its declared type, or not at all.
             if (member == null) return false;
-            Object value = content(declared);
+            boolean isNull = declared == null || declared instanceof ShapeWalk.OmittedNull;
+            Object value = isNull ? null : content(declared);
             for (Gap gap : byOwner.getOrDefault(owner, List.of())) {
                 if (!gap.member().equals(member) || (isIgnored(gap) && !inKey)) continue;
-                if (value != null && gap.fits(value)) continue;
+                if (gap.isOfNull() ? !isNull : value != null && gap.fits(value)) continue;
+                if (declared instanceof ShapeWalk.OmittedNull && !gap.isOfNull()) continue;
                 found = gap;
                 return true;
             }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.Deserializers;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
@@ -30,14 +31,16 @@ import java.util.Set;
 /** Installs the writers and readers of this package in Jackson. */
 final class ValueModule extends SimpleModule {
     private final JsonForm form;
+    private final KotlinFields kotlin;
     private final boolean firstFormat;
 
     /**
      * @param firstFormat whether the mapper reads what the first data format has written
      */
-    ValueModule(JsonForm form, boolean firstFormat) {
+    ValueModule(KotlinFields kotlin, boolean firstFormat) {
         super("ringfence-values");
-        this.form = form;
+        this.form = kotlin.form();
+        this.kotlin = kotlin;
         this.firstFormat = firstFormat;
         // Replicas have applied the events of the first format with a HashSet.
         if (!firstFormat) addAbstractTypeMapping(Set.class, LinkedHashSet.class);
@@ -70,7 +73,7 @@ final class ValueModule extends SimpleModule {
         @Override
         public List<BeanPropertyWriter> changeProperties(
                 SerializationConfig config, BeanDescription type, List<BeanPropertyWriter> fields) {
-            return OmittedFields.of(type, fields, form);
+            return OmittedFields.of(config, type, fields, kotlin);
         }
 
         @Override
@@ -79,9 +82,7 @@ final class ValueModule extends SimpleModule {
                 MapType type,
                 BeanDescription description,
                 JsonSerializer<?> found) {
-            return found instanceof MapSerializer
-                    ? new ContainerWriter(found, type.getKeyType(), false)
-                    : found;
+            return found instanceof MapSerializer ? new ContainerWriter(found, type, false) : found;
         }
 
         @Override
@@ -93,11 +94,20 @@ final class ValueModule extends SimpleModule {
             boolean standard =
                     found instanceof AsArraySerializerBase
                             || found instanceof StaticListSerializerBase;
-            return standard ? new ContainerWriter(found, type.getContentType(), false) : found;
+            return standard ? new ContainerWriter(found, type, false) : found;
         }
     }
 
     private final class Readers extends BeanDeserializerModifier {
+        @Override
+        public BeanDeserializerBuilder updateBuilder(
+                DeserializationConfig config,
+                BeanDescription type,
+                BeanDeserializerBuilder builder) {
+            KotlinInstances.install(config, type, builder, kotlin);
+            return builder;
+        }
+
         @Override
         public JsonDeserializer<?> modifyMapDeserializer(
                 DeserializationConfig config,

@@ -10,7 +10,8 @@ import java.util.List;
  * The instance fields of a class, those of its superclasses first.
  *
  * @param stored the fields that make up the value
- * @param unstored the fields that are transient, synthetic or have Jackson's {@code JsonIgnore}
+ * @param unstored the fields that are transient, synthetic, Kotlin's delegates, or have Jackson's
+ *     {@code JsonIgnore}
  * @param accessible false when a module hides one of the stored fields, as the JDK does
  * @param hasEquals whether the class overrides {@code equals}
  */
@@ -42,10 +43,19 @@ public record Fields(
 
     private static boolean isStored(Field field) {
         if (Modifier.isTransient(field.getModifiers()) || field.isSynthetic()) return false;
+        if (isDelegate(field)) return false;
         for (Annotation annotation : field.getAnnotations()) {
             if (annotation.annotationType().getSimpleName().equals("JsonIgnore")) return false;
         }
         return true;
+    }
+
+    /**
+     * Whether it implements a property such as {@code by lazy}. A user's own class may hold data.
+     */
+    public static boolean isDelegate(Field field) {
+        return field.getName().endsWith("$delegate")
+                && field.getType().getName().startsWith("kotlin.");
     }
 
     private static boolean overridesEquals(Class<?> type) {
@@ -66,7 +76,7 @@ public record Fields(
         }
     }
 
-    /** Sets a stored field that is not final. */
+    /** Sets a stored field, except of a record. */
     static void set(Field field, Object owner, Object value) {
         try {
             field.set(owner, value);

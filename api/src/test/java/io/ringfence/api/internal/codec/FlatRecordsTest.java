@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /** Jackson defines the JSON. Whatever is written or read directly has Jackson's result. */
 class FlatRecordsTest {
-    private static final ObjectMapper JACKSON = JsonMappers.PLAIN.current(JsonForm.WITHOUT_EMPTY);
+    private static final ObjectMapper JACKSON =
+            JsonMappers.PLAIN.current(JsonForm.WITHOUT_EMPTY, MissingFields.UNSHAPED);
     private static final String CHARACTERS = "ab \"\\/{}:,-019eE.\n\u007f\u00e9\u2028\ud83d\ude00";
     private static final long[] NUMBERS = {
         0,

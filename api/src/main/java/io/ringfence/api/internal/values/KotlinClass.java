@@ -1,0 +1,219 @@
+package io.ringfence.api.internal.values;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** A concrete class of Kotlin: its stored properties, and its primary constructor. Thread-safe. */
+public final class KotlinClass {
+    private static final ClassValue<KotlinClass> ALL =
+            new ClassValue<>() {
+                @Override
+                protected KotlinClass computeValue(Class<?> type) {
+                    KotlinMetadata metadata = KotlinMetadata.of(type);
+                    if (metadata == null || Enum.class.isAssignableFrom(type)) return null;
+                    if (Modifier.isAbstract(type.getModifiers())) return null;
+                    return Fields.of(type).accessible() ? new KotlinClass(type, metadata) : null;
+                }
+            };
+
+    /**
+     * A stored field.
+     *
+     * @param parameter its position in the primary constructor; negative if it has none
+     * @param nonNull whether it must be given a value
+     * @param init runs the {@code init} blocks of a value class that is unboxed here; may be null
+     */
+    public record Property(
+            Field field, int parameter, boolean nonNull, boolean lateinit, Method init) {
+        /** False for a forbidden null. Throws what the {@code init} of a value class throws. */
+        public boolean check(Object value) throws ReflectiveOperationException {
+            if (value == null) return !nonNull;
+            if (init != null) init.invoke(null, value);
+            return true;
+        }
+    }
+
+    private final List<KotlinMetadata.Parameter> parameters;
+    private final Map<Field, Property> properties = new HashMap<>();
+    private final Constructor<?> primary;
+    private final boolean value;
+
+    /** Also takes a bit for each argument that is left out. Null if no parameter has a default. */
+    private final Constructor<?> withDefaults;
+
+    private KotlinClass(Class<?> type, KotlinMetadata metadata) {
+        parameters = metadata.parameters();
+        value = initOfValue(type) != null;
+        Map<String, Field> byName = new HashMap<>();
+        Fields.of(type).stored().forEach(field -> byName.put(field.getName(), field));
+        List<Field> taken = parameters.stream().map(each -> byName.get(each.name())).toList();
+        primary = primary(type, taken);
+        withDefaults = primary == null ? null : withDefaults(primary);
+        for (Field field : Fields.of(type).stored()) {
+            properties.put(field, describe(field, primary == null ? -1 : taken.indexOf(field)));
+        }
+    }
+
+    /** Null for any other class. */
+    public static KotlinClass of(Class<?> type) {
+        return ALL.get(type);
+    }
+
+    /** Whether the class is a value class, whose one field stands for it. */
+    public static boolean isValue(Class<?> type) {
+        return of(type) != null && of(type).value;
+    }
+
+    private static Method initOfValue(Class<?> type) {
+        List<Field> fields = Fields.of(type).stored();
+        for (Method each : type.getDeclaredMethods()) {
+            if (!each.getName().equals("constructor-impl") || fields.size() != 1) continue;
+            boolean primary =
+                    List.of(each.getParameterTypes()).equals(List.of(fields.get(0).getType()));
+            if (primary && each.trySetAccessible()) return each;
+        }
+        return null;
+    }
+
+    private Constructor<?> primary(Class<?> type, List<Field> taken) {
+        List<Constructor<?>> found =
+                Arrays.stream(type.getDeclaredConstructors())
+                        .filter(each -> each.getParameterCount() == taken.size())
+                        .filter(
+                                each ->
+                                        IntStream.range(0, taken.size())
+                                                .allMatch(i -> fits(each, i, taken.get(i))))
+                        .toList();
+        return found.size() == 1 && found.get(0).trySetAccessible() ? found.get(0) : null;
+    }
+
+    private boolean fits(Constructor<?> constructor, int parameter, Field field) {
+        return field == null
+                ? parameters.get(parameter).hasDefault()
+                : constructor.getParameterTypes()[parameter] == field.getType();
+    }
+
+    private static Constructor<?> withDefaults(Constructor<?> primary) {
+        int count = primary.getParameterCount();
+        for (Constructor<?> each : primary.getDeclaringClass().getDeclaredConstructors()) {
+            Class<?>[] types = each.getParameterTypes();
+            if (each.isSynthetic()
+                    && types.length == count + (count + Integer.SIZE - 1) / Integer.SIZE + 1
+                    && Arrays.equals(Arrays.copyOf(types, count), primary.getParameterTypes())
+                    && types[count] == int.class
+                    && each.trySetAccessible()) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    private static Property describe(Field field, int parameter) {
+        KotlinMetadata owner = KotlinMetadata.of(field.getDeclaringClass());
+        KotlinMetadata.Property declared =
+                owner == null ? null : owner.properties().get(field.getName());
+        if (declared == null) return new Property(field, parameter, false, false, null);
+        boolean nonNull = declared.nonNull() && !declared.lateinit();
+        Class<?> unboxed = unboxed(field, declared.descriptor());
+        // A value class may wrap null.
+        if (unboxed != null) nonNull &= describe(Fields.of(unboxed).stored().get(0), 0).nonNull();
+        Method init = initOfValue(unboxed == null ? field.getDeclaringClass() : unboxed);
+        return new Property(field, parameter, nonNull, declared.lateinit(), init);
+    }
+
+    /** The value class that the field holds as its content; null if there is none. */
+    private static Class<?> unboxed(Field field, String descriptor) {
+        if (!descriptor.startsWith("L")) return null;
+        String name = descriptor.substring(1, descriptor.length() - 1).replace('/', '.');
+        if (name.equals(field.getType().getName())) return null;
+        try {
+            Class<?> type = Class.forName(name, false, field.getDeclaringClass().getClassLoader());
+            return initOfValue(type) == null ? null : type;
+        } catch (ClassNotFoundException e) {
+            // Types such as kotlin.Function1 exist only in the compiler.
+            return null;
+        }
+    }
+
+    /** Whether it is or holds a value class, for which the compiler hides its constructor. */
+    public boolean hasValueClass() {
+        return properties.values().stream()
+                .anyMatch(each -> each.init() != null || isValue(each.field().getType()));
+    }
+
+    /** Null for a field that is not stored. */
+    public Property property(Field field) {
+        return properties.get(field);
+    }
+
+    /** Null if it takes a value that is not stored, and has no default for it. */
+    public Constructor<?> primary() {
+        return primary;
+    }
+
+    public boolean hasDefault(Property property) {
+        return withDefaults != null
+                && property.parameter() >= 0
+                && parameters.get(property.parameter()).hasDefault();
+    }
+
+    /** The default as the one element of a list; empty if there is none, or it is not constant. */
+    public Optional<List<Object>> constantDefault(Property property) {
+        if (!hasDefault(property)) return Optional.empty();
+        long before =
+                parameters.stream()
+                        .limit(property.parameter())
+                        .filter(KotlinMetadata.Parameter::hasDefault)
+                        .count();
+        return ConstantDefault.of(withDefaults, (int) before, property.field().getType());
+    }
+
+    /**
+     * Calls the primary constructor, with the defaults of the parameters that have no value, and
+     * then gives all fields their values.
+     *
+     * @param blank creates the instance if there is no {@link #primary}
+     */
+    public Object create(Map<Field, Object> values, Constructor<?> blank)
+            throws ReflectiveOperationException {
+        for (Map.Entry<Field, Object> each : values.entrySet()) {
+            properties.get(each.getKey()).check(each.getValue());
+        }
+        Object instance = primary == null ? blank.newInstance() : construct(values);
+        if (instance instanceof Record) return instance;
+        values.forEach((field, value) -> Fields.set(field, instance, value));
+        return instance;
+    }
+
+    private Object construct(Map<Field, Object> values) throws ReflectiveOperationException {
+        Constructor<?> called = withDefaults == null ? primary : withDefaults;
+        Class<?>[] types = called.getParameterTypes();
+        Object[] arguments = new Object[types.length];
+        boolean[] given = new boolean[parameters.size()];
+        values.forEach(
+                (field, value) -> {
+                    int parameter = properties.get(field).parameter();
+                    if (parameter < 0) return;
+                    arguments[parameter] = value;
+                    given[parameter] = true;
+                });
+        for (int i = 0; i < types.length; i++) {
+            if (arguments[i] != null || !types[i].isPrimitive()) continue;
+            arguments[i] = Array.get(Array.newInstance(types[i], 1), 0);
+        }
+        for (int i = 0; withDefaults != null && i < given.length; i++) {
+            int mask = given.length + i / Integer.SIZE;
+            if (!given[i]) arguments[mask] = (int) arguments[mask] | (1 << (i % Integer.SIZE));
+        }
+        return called.newInstance(arguments);
+    }
+}
