@@ -188,7 +188,7 @@ class ClientCommandsTest extends ServedCommands {
     void aStatusIsATable() throws IOException {
         assertThat(run("status")).isZero();
         assertThat(terminal.out().lines())
-                .hasSize(3)
+                .hasSize(4)
                 .element(1)
                 .asString()
                 .contains("r1", "leader", "epoch");

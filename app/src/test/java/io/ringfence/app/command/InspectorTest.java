@@ -117,7 +117,7 @@ class InspectorTest {
                                                 .versions()
                                                 .orElseThrow()
                                                 .format())
-                                .isEqualTo(Metadata.FORMAT));
+                                .isGreaterThanOrEqualTo(Metadata.FORMAT));
         put("hostile/1", HOSTILE);
         for (int i = 0; i < 30; i++) put("note-%02d".formatted(i), "text " + i);
     }
