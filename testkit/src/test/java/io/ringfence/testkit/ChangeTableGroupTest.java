@@ -1,0 +1,272 @@
+package io.ringfence.testkit;
+
+import static io.ringfence.testkit.ChangeTable.Expected.REFUSED;
+import static io.ringfence.testkit.ChangeTable.Expected.WAITS;
+import static io.ringfence.testkit.ChangeTable.Expected.WORKS;
+import static io.ringfence.testkit.TableNode.await;
+import static io.ringfence.testkit.TableNode.done;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringfence.ReplicaStatus;
+import io.ringfence.TestPorts;
+import io.ringfence.api.Outcome;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.testkit.ChangeTable.Change;
+import io.ringfence.testkit.ChangeTable.Place;
+import io.ringfence.testkit.ChangeTable.Row;
+import io.ringfence.testkit.TableShop.Action;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The rows of the {@link ChangeTable} in rolling upgrades of three nodes with PostgreSQL. */
+@Tag("ci")
+class ChangeTableGroupTest {
+    private static final Duration WITHIN = TableNode.WITHIN;
+    private static final Duration ROLLOUT = Duration.ofMinutes(10);
+    private static final String UNCHANGED = "unchanged";
+    private static final Row NEW_COMMAND = ChangeTable.row(Change.KIND_ADDED, Place.COMMAND);
+    private static final Row NEW_EVENT = ChangeTable.row(Change.FIELD_ADDED, Place.EVENT);
+    private static final Row NEW_REPLY = ChangeTable.row(Change.KIND_ADDED, Place.REPLY);
+    private static final Row NEW_STATE = ChangeTable.row(Change.FIELD_ADDED, Place.STATE);
+    private static final Row RETIRED = ChangeTable.row(Change.KIND_REMOVED, Place.EVENT);
+
+    private final Map<String, String> addresses = new TreeMap<>();
+    private final Map<String, TableNode> nodes = new ConcurrentSkipListMap<>();
+    private final List<CompletableFuture<? extends Outcome<?>>> waiting = new ArrayList<>();
+    private TableReleases releases;
+    @TempDir Path root;
+
+    @AfterEach
+    void stop() throws IOException {
+        nodes.values().parallelStream().forEach(TableNode::close);
+        releases.close();
+    }
+
+    @Test
+    void eachChangeWorksWaitsOrIsRefusedAndNoneHaltsAReplica() throws IOException {
+        compile();
+        TableNode.VOTERS.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
+        TableNode.VOTERS.parallelStream().forEach(node -> start(node, "first", node));
+        nodes.get("r1").lead();
+        ChangeTable.ROWS.forEach(row -> done(nodes.get("r1").submit(row, WITHIN)));
+
+        aReleaseThatLacksANameDoesNotStart();
+        aRetiredKindThatIsStillInTheLogIsRefused();
+        restart("r3", "next");
+        requestsOfTheNextReleaseWaitForAnOldLeader();
+        nodes.get("r3").lead();
+        aNewLeaderCommitsOnlyWhatAllCanRead();
+        timersMessagesAndHandlersWait();
+        unchangedCommandsGoOn();
+        aSnapshotThatOthersCouldNotReadIsWithheld();
+        restart("r2", "next");
+        nodes.get("r3").lead();
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+        assertHealthy();
+        restart("r1", "next");
+        allThatWaitedGoesOn();
+        aRetiredKindThatIsGoneWorks();
+        aRefusedReleaseWithAnEmptyDiskStops();
+    }
+
+    private void compile() throws IOException {
+        List<Row> accepted = ChangeTable.rows(WORKS, WAITS);
+        List<Row> retiring = Stream.concat(accepted.stream(), Stream.of(RETIRED)).toList();
+        releases = new TableReleases(root.resolve("classes"));
+        releases.add("first", ChangeTable.ROWS, List.of());
+        releases.add("next", ChangeTable.ROWS, accepted);
+        releases.add("refused", ChangeTable.ROWS, ChangeTable.ROWS);
+        releases.add("retiring", ChangeTable.ROWS, retiring, RETIRED.name() + ".Closed");
+        releases.compile();
+    }
+
+    private TableNode start(String node, String release, String directory) {
+        nodes.put(node, new TableNode(releases, release, node, addresses, root.resolve(directory)));
+        return nodes.get(node);
+    }
+
+    private void stop(String node) {
+        if (nodes.containsKey(node)) nodes.remove(node).close();
+    }
+
+    private void restart(String node, String release) {
+        stop(node);
+        start(node, release, node);
+        assertHealthy();
+    }
+
+    private void aReleaseThatLacksANameDoesNotStart() {
+        assertHealthy();
+        stop("r3");
+        assertThatThrownBy(() -> start("r3", "refused", "r3"))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContainingAll(
+                        ChangeTable.rows(REFUSED).stream()
+                                .map(row -> row.subject() + " was ")
+                                .toArray(String[]::new))
+                .hasMessageNotContainingAny("ADDED", "WIDENED", "IN_CODE");
+        done(nodes.get("r1").submit(Action.USE, UNCHANGED, WITHIN));
+    }
+
+    private void aRetiredKindThatIsStillInTheLogIsRefused() {
+        assertThatThrownBy(() -> start("r3", "retiring", "r3"))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContainingAll("this release is refused", "Closed", "retired()");
+    }
+
+    private void requestsOfTheNextReleaseWaitForAnOldLeader() {
+        nodes.get("r1").lead();
+        TableNode next = nodes.get("r3");
+        for (Row row : ChangeTable.rows(WORKS, WAITS)) {
+            if (row.place() != Place.COMMAND) continue;
+            if (row.expected() == WORKS) {
+                done(next.submit(row, WITHIN));
+                done(next.log(row));
+            } else {
+                assertWaits(next.submit(row, WITHIN), "r1, r2");
+                assertWaits(next.log(row), "r1, r2");
+                assertWaits(next.query(row.name()), "does not know");
+            }
+        }
+    }
+
+    private void aNewLeaderCommitsOnlyWhatAllCanRead() {
+        TableNode next = nodes.get("r3");
+        for (Row row : ChangeTable.rows(WORKS, WAITS)) {
+            // Only the leader reads the commands of an event-sourced state machine.
+            TableNode client = row.place() == Place.COMMAND ? next : nodes.get("r1");
+            if (row.expected() == WORKS) {
+                done(client.submit(row, WITHIN));
+            } else if (row.place() == Place.COMMAND) {
+                done(client.submit(row, WITHIN));
+                assertWaits(next.log(row), row.subject(), "r1, r2");
+                waiting.add(next.logInSession(row, ROLLOUT).toCompletableFuture());
+            } else {
+                String subject = row.hasFlag() ? "the field Flags." + row.field() : row.subject();
+                assertWaits(client.submit(row, WITHIN), subject, "r1, r2");
+                waiting.add(next.submitInSession(row, ROLLOUT).toCompletableFuture());
+            }
+        }
+        assertWaits(nodes.get("r1").query(NEW_REPLY.name()), NEW_REPLY.subject());
+    }
+
+    private void timersMessagesAndHandlersWait() {
+        TableNode next = nodes.get("r3");
+        for (Action way : List.of(Action.BY_TIMER, Action.BY_MESSAGE, Action.BY_HANDLER)) {
+            done(next.submit(way, NEW_EVENT.name(), WITHIN));
+        }
+        await(
+                () ->
+                        assertThat(next.outboxes())
+                                .hasSize(2)
+                                .allMatch(o -> o.contains(NEW_EVENT.subject())));
+    }
+
+    /** More of them than a session may have outstanding, on the session of the waiting ones. */
+    private void unchangedCommandsGoOn() {
+        TableNode next = nodes.get("r3");
+        for (int round = 0; round < 11; round++) {
+            Stream.generate(() -> next.submit(Action.USE, UNCHANGED, WITHIN))
+                    .limit(100)
+                    .toList()
+                    .forEach(TableNode::done);
+        }
+        assertThat(next.noted()).noneMatch(note -> note.startsWith("BY_"));
+    }
+
+    private void aSnapshotThatOthersCouldNotReadIsWithheld() {
+        TableNode next = nodes.get("r3");
+        done(next.submit(Action.WITHOUT_FLAG, NEW_STATE.name(), WITHIN));
+        var withheld = done(next.shop().snapshot(WITHIN));
+        await(
+                () ->
+                        assertThat(next.status().snapshotFailure().toString())
+                                .contains(NEW_STATE.subject()));
+        assertThat(next.status().snapshot()).isNotEqualTo(withheld);
+        done(next.submit(Action.USE, UNCHANGED, WITHIN));
+    }
+
+    private void allThatWaitedGoesOn() {
+        waiting.forEach(outcome -> outcome.join().orElseThrow());
+        await(
+                () ->
+                        assertThat(nodes.get("r1").noted())
+                                .contains("BY_TIMER", "BY_MESSAGE", "BY_HANDLER"));
+        done(nodes.get("r1").query(NEW_COMMAND.name()));
+        done(nodes.get("r1").query(NEW_REPLY.name()));
+        done(nodes.get("r1").submit(NEW_STATE, WITHIN));
+        snapshot();
+        assertHealthy();
+    }
+
+    private void snapshot() {
+        var at = done(nodes.get("r1").shop().snapshot(WITHIN));
+        await(
+                () ->
+                        assertThat(nodes.values())
+                                .allMatch(node -> node.status().snapshot().equals(at)));
+    }
+
+    private void aRetiredKindThatIsGoneWorks() {
+        snapshot();
+        restart("r3", "retiring");
+        done(nodes.get("r3").submit(Action.USE, UNCHANGED, WITHIN));
+        nodes.get("r1").lead();
+        assertWaits(nodes.get("r1").submit(RETIRED, WITHIN), RETIRED.subject());
+    }
+
+    private void aRefusedReleaseWithAnEmptyDiskStops() {
+        stop("r3");
+        TableNode empty = start("r3", "refused", "empty");
+        await(
+                () ->
+                        assertThat(empty.failures())
+                                .hasSize(3)
+                                .allMatch(why -> why.contains("this release is refused")));
+        stop("r3");
+        done(nodes.get("r1").submit(Action.USE, UNCHANGED, WITHIN));
+        assertHealthy();
+    }
+
+    private static void assertWaits(
+            CompletionStage<? extends Outcome<?>> request, String... words) {
+        Outcome<?> outcome = request.toCompletableFuture().join();
+        assertThat(outcome.toString()).contains(words);
+        Rejection why = ((Outcome.Rejected<?>) outcome).rejection();
+        assertThat(why.awaitsUpgrade()).as("%s", why).isTrue();
+    }
+
+    /** Every replica that runs applies all that is committed. */
+    private void assertHealthy() {
+        await(
+                () -> {
+                    List<List<ReplicaStatus>> all =
+                            nodes.values().stream().map(TableNode::replicas).toList();
+                    for (List<ReplicaStatus> ofNode : all) {
+                        for (int group = 0; group < ofNode.size(); group++) {
+                            ReplicaStatus replica = ofNode.get(group);
+                            assertThat(replica.versions().orElseThrow().halted()).isEmpty();
+                            assertThat(replica.quarantine()).isEmpty();
+                            assertThat(replica.appliedIndex())
+                                    .isPositive()
+                                    .isEqualTo(all.get(0).get(group).appliedIndex());
+                        }
+                    }
+                });
+    }
+}

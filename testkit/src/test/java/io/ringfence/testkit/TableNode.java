@@ -1,0 +1,196 @@
+package io.ringfence.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.Group;
+import io.ringfence.GroupHandle;
+import io.ringfence.HostedGroup;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaRole;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.ReplicaStatus;
+import io.ringfence.TestSettings;
+import io.ringfence.api.Outcome;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.protocol.ServingState;
+import io.ringfence.testkit.ChangeTable.Place;
+import io.ringfence.testkit.ChangeTable.Row;
+import io.ringfence.testkit.TableShop.Action;
+import io.ringfence.testkit.TableShop.Command;
+import io.ringfence.testkit.TableShop.Reply;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/**
+ * A host that runs one of the {@link TableReleases} in three groups: the shop, the shop with a
+ * partition for the messages, and one whose log contains commands.
+ */
+final class TableNode implements AutoCloseable {
+    static final List<String> VOTERS = List.of("r1", "r2", "r3");
+    static final Duration WITHIN = Duration.ofSeconds(90);
+
+    private final String name;
+    private final TableShop<Object, Object, Object, Object, Object, Object> machine;
+    private final Group<?, Command<Object, Object>, Reply<Object>> keyed;
+    private final Group<?, Object, Long> logged;
+    private final ReplicaHost<Command<Object, Object>, Reply<Object>> host;
+
+    TableNode(
+            TableReleases releases,
+            String release,
+            String name,
+            Map<String, String> addresses,
+            Path directory) {
+        this.name = name;
+        this.machine = releases.shop(release);
+        this.keyed =
+                Group.of("keyed", releases.keyed(release)).withPartitions(1).withVoters(VOTERS);
+        this.logged = Group.of("logged", new TableShop.Logged<>(commands())).withVoters(VOTERS);
+        Outbox<TableShop.Event<Object, Object>, Command<Object, Object>> asked =
+                Outbox.each(
+                        TableShop.OUTBOX,
+                        next -> Optional.of(machine.useFor(Action.BY_HANDLER, next.event().row())));
+        try {
+            this.host =
+                    ReplicaSetup.of(Group.of("shop", machine).withVoters(VOTERS), directory)
+                            .withGroup(keyed)
+                            .withGroup(logged)
+                            .withOutbox(machine, asked)
+                            .withOverrides(
+                                    TestSettings.QUICK_CLUSTER.withFallback(TestSettings.REPLICA))
+                            .withNode(name, addresses.get(name))
+                            .withSeeds(addresses.values().toArray(String[]::new))
+                            .start();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // each release gets only its own values
+    private Class<Object> commands() {
+        return (Class<Object>) machine.inCommand(ChangeTable.ROWS.get(0).name()).getClass();
+    }
+
+    static <T> T done(CompletionStage<Outcome<T>> request) {
+        return request.toCompletableFuture().join().orElseThrow();
+    }
+
+    static void await(Runnable assertion) {
+        long end = System.nanoTime() + WITHIN.toNanos();
+        while (true) {
+            try {
+                assertion.run();
+                return;
+            } catch (AssertionError e) {
+                if (System.nanoTime() - end > 0) throw e;
+                LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+            }
+        }
+    }
+
+    GroupHandle<Command<Object, Object>, Reply<Object>> shop() {
+        return host.group().toCompletableFuture().join();
+    }
+
+    private GroupHandle<Command<Object, Object>, Reply<Object>> partition() {
+        var replica = host.partitioned(keyed).current().flatMap(all -> all.replica(0));
+        return replica.orElseThrow(() -> new AssertionError("the partition has not started"));
+    }
+
+    private List<GroupHandle<?, ?>> handles() {
+        return List.of(
+                shop(), partition(), host.group(logged).handle().toCompletableFuture().join());
+    }
+
+    /** Makes this node the leader of all groups. */
+    void lead() {
+        await(() -> handles().forEach(this::lead));
+    }
+
+    private void lead(GroupHandle<?, ?> group) {
+        Outcome<?> outcome = group.transfer(name, WITHIN).toCompletableFuture().join();
+        assertThat(status(group).replicaRole()).as("%s", outcome).isEqualTo(ReplicaRole.LEADER);
+        assertThat(group.serving()).isInstanceOf(ServingState.Serving.class);
+    }
+
+    /** Without a session, so a rejection is not retried. */
+    CompletionStage<Outcome<Reply<Object>>> submit(Row row, Duration within) {
+        var group = row.place() == Place.MESSAGE ? partition() : shop();
+        return group.submit(machine.command(Action.USE, row.name()), within);
+    }
+
+    CompletionStage<Outcome<Reply<Object>>> submitInSession(Row row, Duration within) {
+        return submit(Action.USE, row.name(), within);
+    }
+
+    /** In the host's session. */
+    CompletionStage<Outcome<Reply<Object>>> submit(Action action, String row, Duration within) {
+        var command = machine.command(action, row);
+        return action == Action.BY_MESSAGE || machine.inMessage(row) != null
+                ? host.partitioned(keyed).submit(command, within)
+                : host.submit(command, within);
+    }
+
+    CompletionStage<Outcome<Reply<Object>>> query(String row) {
+        return shop().query(machine.command(Action.READ, row), WITHIN);
+    }
+
+    CompletionStage<Outcome<Long>> log(Row row) {
+        return host.group(logged)
+                .handle()
+                .thenCompose(group -> group.submit(machine.inCommand(row.name()), WITHIN));
+    }
+
+    CompletionStage<Outcome<Long>> logInSession(Row row, Duration within) {
+        return host.group(logged).submit(machine.inCommand(row.name()), within);
+    }
+
+    /** What both shops have noted as done. */
+    List<String> noted() {
+        var read = machine.command(Action.READ, "");
+        return Stream.of(host.query(read, WITHIN), host.partitioned(keyed).query(read, WITHIN))
+                .flatMap(reply -> done(reply).done().stream())
+                .toList();
+    }
+
+    ReplicaStatus status() {
+        return status(shop());
+    }
+
+    private static ReplicaStatus status(GroupHandle<?, ?> group) {
+        return group.status().toCompletableFuture().join();
+    }
+
+    List<ReplicaStatus> replicas() {
+        return handles().stream().map(TableNode::status).toList();
+    }
+
+    /** The status of each outbox, including that of the messages. */
+    List<String> outboxes() {
+        return Stream.of(shop(), partition())
+                .flatMap(group -> done(group.outboxes(WITHIN)).stream())
+                .map(Object::toString)
+                .toList();
+    }
+
+    /** Why replicas have stopped. */
+    List<String> failures() {
+        return host.groups().stream()
+                .map(HostedGroup::serving)
+                .filter(ServingState.Poisoned.class::isInstance)
+                .map(Object::toString)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        host.close();
+    }
+}
