@@ -80,10 +80,13 @@ final class CommandCheckSuite<S, C, R> implements CheckSuite<C> {
             Path path = folder.file(type, version);
             HistoryFile file =
                     new HistoryFile(path, version, HistoryKind.COMMANDS_OF_EARLIER_VERSIONS);
-            new History<>(machine, file, types).replay();
+            new History<>(types.inGroup(machine), file, types).replay();
         }
         Path path = folder.file(type, newest);
-        new History<>(machine, new HistoryFile(path, newest, HistoryKind.COMMANDS), types)
+        new History<>(
+                        types.inGroup(machine),
+                        new HistoryFile(path, newest, HistoryKind.COMMANDS),
+                        types)
                 .check(history(), folder.mayWrite());
     }
 }

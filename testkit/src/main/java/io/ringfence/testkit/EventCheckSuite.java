@@ -1,5 +1,6 @@
 package io.ringfence.testkit;
 
+import io.ringfence.api.EventCodec;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
@@ -48,17 +49,26 @@ final class EventCheckSuite<S, C, E, R> implements CheckSuite<C> {
     @Override
     public void checkHistory(HistoryFolder folder, HistoryTypes types) {
         Class<?> type = definition.getClass();
+        @SuppressWarnings("unchecked") // only its codecs differ
+        var inGroup = (EventSourcedMachine<S, C, E, R>) types.inGroup(machine());
         for (int version : folder.versions(type, definition.version())) {
             Path path = folder.file(type, version);
             HistoryFile file = new HistoryFile(path, version, HistoryKind.COMMANDS_BEFORE_EVENTS);
-            new History<>(new EventSourcedMachine<>(definition), file, types).replay();
+            new History<>(inGroup, file, types).replay();
         }
         List<LogEntry> events = new ArrayList<>();
         leaders.decide(definition.empty(), commands.history(), events);
+        events.replaceAll(each -> written(each, inGroup.events()));
         Path path = folder.file(type, "events");
-        EventMachine<S, E> replica = new EventMachine<>(definition);
+        var replica = new EventMachine<>(definition, inGroup.events(), inGroup.snapshots());
         HistoryFile file = new HistoryFile(path, definition.version(), HistoryKind.EVENTS);
         new History<>(replica, file, types, replica::codec).check(events, folder.mayWrite());
+    }
+
+    /** Which fields the JSON leaves out depends on the defaults that a group has stored. */
+    private LogEntry written(LogEntry entry, EventCodec<E> codec) {
+        byte[] event = codec.encode(definition.events().decode(entry.command()));
+        return new LogEntry(entry.seed(), entry.number(), entry.context(), event, entry.query());
     }
 
     private static void ofEvents(Runnable check) {

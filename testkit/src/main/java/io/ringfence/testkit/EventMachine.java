@@ -10,8 +10,14 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
 
 /** An event-sourced state machine as a follower runs it: it only applies events. */
-record EventMachine<S, E>(EventSourced<S, ?, E, ?> machine) implements StateMachine<S, E, String> {
+record EventMachine<S, E>(
+        EventSourced<S, ?, E, ?> machine, EventCodec<E> events, SnapshotCodec<S> snapshots)
+        implements StateMachine<S, E, String> {
     private static final String APPLIED = "applied";
+
+    EventMachine(EventSourced<S, ?, E, ?> machine) {
+        this(machine, machine.events(), machine.snapshots());
+    }
 
     static <S, C, E, R> MachineSource<S, E, String> source(EventSourcedSource<S, C, E, R> source) {
         return () -> new EventMachine<>(source.machine());
@@ -34,16 +40,11 @@ record EventMachine<S, E>(EventSourced<S, ?, E, ?> machine) implements StateMach
 
     @Override
     public Codec<E, String> codec() {
-        return new Events<>(machine.events());
+        return new Events<>(events);
     }
 
     Codec<E, String> codec(int format) {
-        return new Events<>(DataFormat.in(format, machine.events()));
-    }
-
-    @Override
-    public SnapshotCodec<S> snapshots() {
-        return machine.snapshots();
+        return new Events<>(DataFormat.in(format, events));
     }
 
     /** Events have no replies. */

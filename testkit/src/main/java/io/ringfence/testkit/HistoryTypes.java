@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeComparison.Gap;
@@ -82,9 +84,11 @@ final class HistoryTypes {
                         + " if there is no release: the next run records the new names");
     }
 
-    /** The shape that a group's log has once this release is active. */
-    TypeShape active() {
-        return release.shape().activatedAfter(stored);
+    /** The state machine with the codecs of a group that has stored this shape and its defaults. */
+    <S, C, R> StateMachine<S, C, R> inGroup(StateMachine<S, C, R> machine) {
+        if (!release.hasKotlin()) return machine;
+        MissingFields missing = release.missingFields(stored);
+        return MachineFormats.with(() -> missing, machine);
     }
 
     /** Whether a recorded line may contain a name that need not be read any more. */
@@ -121,7 +125,7 @@ final class HistoryTypes {
                             + ". What uses that waits until all nodes run this release");
         }
         if (mayWrite) {
-            HistoryFile.write(file, lines(active()));
+            HistoryFile.write(file, lines(release.shape().activatedAfter(stored)));
         } else {
             System.err.println(
                     "MachineCheck: "

@@ -51,7 +51,7 @@ final class ChangeTable {
         OPEN("sealed interface $ { record Open() implements $ {} }", "new $.Open()"),
         CLOSED(
                 "sealed interface $ { record Open() implements $ {} record Closed() implements $ {}"
-                    + " }",
+                        + " }",
                 "new $.Closed()"),
         RED("enum $ { RED }", "$.RED"),
         BLUE("enum $ { RED, BLUE }", "$.BLUE");

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,7 +46,9 @@ class ChangeTableGroupTest {
     private static final Row NEW_STATE = ChangeTable.row(Change.FIELD_ADDED, Place.STATE);
     private static final Row RETIRED = ChangeTable.row(Change.KIND_REMOVED, Place.EVENT);
 
-    private final Map<String, String> addresses = new TreeMap<>();
+    /** The seeds, of which r3 is the first. */
+    private final Map<String, String> addresses = new TreeMap<>(Comparator.reverseOrder());
+
     private final Map<String, TableNode> nodes = new ConcurrentSkipListMap<>();
     private final List<CompletableFuture<? extends Outcome<?>>> waiting = new ArrayList<>();
     private TableReleases releases;
@@ -62,23 +65,24 @@ class ChangeTableGroupTest {
         compile();
         TableNode.VOTERS.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
         TableNode.VOTERS.parallelStream().forEach(node -> start(node, "first", node));
-        nodes.get("r1").lead();
-        ChangeTable.ROWS.forEach(row -> done(nodes.get("r1").submit(row, WITHIN)));
+        nodes.get("r3").lead();
+        ChangeTable.ROWS.forEach(row -> done(nodes.get("r3").submit(row)));
 
         aReleaseThatLacksANameDoesNotStart();
         aRetiredKindThatIsStillInTheLogIsRefused();
-        restart("r3", "next");
+        // The partition prefers r1 as its leader, so it returns there when another node restarts.
+        restart("r1", "next");
         requestsOfTheNextReleaseWaitForAnOldLeader();
-        nodes.get("r3").lead();
+        nodes.get("r1").lead();
         aNewLeaderCommitsOnlyWhatAllCanRead();
         timersMessagesAndHandlersWait();
         unchangedCommandsGoOn();
         aSnapshotThatOthersCouldNotReadIsWithheld();
         restart("r2", "next");
-        nodes.get("r3").lead();
+        nodes.get("r1").lead();
         assertThat(waiting).noneMatch(CompletableFuture::isDone);
         assertHealthy();
-        restart("r1", "next");
+        restart("r3", "next");
         allThatWaitedGoesOn();
         aRetiredKindThatIsGoneWorks();
         aRefusedReleaseWithAnEmptyDiskStops();
@@ -112,61 +116,63 @@ class ChangeTableGroupTest {
 
     private void aReleaseThatLacksANameDoesNotStart() {
         assertHealthy();
-        stop("r3");
-        assertThatThrownBy(() -> start("r3", "refused", "r3"))
+        stop("r1");
+        assertThatThrownBy(() -> start("r1", "refused", "r1"))
                 .isInstanceOf(StartupException.class)
+                .hasMessageStartingWith("shop: this release is refused")
                 .hasMessageContainingAll(
                         ChangeTable.rows(REFUSED).stream()
                                 .map(row -> row.subject() + " was ")
                                 .toArray(String[]::new))
                 .hasMessageNotContainingAny("ADDED", "WIDENED", "IN_CODE");
-        done(nodes.get("r1").submit(Action.USE, UNCHANGED, WITHIN));
+        done(nodes.get("r3").submit(Action.USE, UNCHANGED, WITHIN));
     }
 
     private void aRetiredKindThatIsStillInTheLogIsRefused() {
-        assertThatThrownBy(() -> start("r3", "retiring", "r3"))
-                .isInstanceOf(StartupException.class)
-                .hasMessageContainingAll("this release is refused", "Closed", "retired()");
+        TableNode early = start("r1", "retiring", "r1");
+        await(() -> assertThat(early.failures()).hasSize(1));
+        assertThat(early.failures().get(0))
+                .contains("shop: this release is refused", "'Closed'", "retired()");
     }
 
     private void requestsOfTheNextReleaseWaitForAnOldLeader() {
-        nodes.get("r1").lead();
-        TableNode next = nodes.get("r3");
+        nodes.get("r3").lead();
+        TableNode next = nodes.get("r1");
         for (Row row : ChangeTable.rows(WORKS, WAITS)) {
             if (row.place() != Place.COMMAND) continue;
             if (row.expected() == WORKS) {
-                done(next.submit(row, WITHIN));
+                done(next.submit(row));
                 done(next.log(row));
             } else {
-                assertWaits(next.submit(row, WITHIN), "r1, r2");
-                assertWaits(next.log(row), "r1, r2");
+                assertWaits(next.submit(row), "r2, r3");
+                assertWaits(next.log(row), "r2, r3");
                 assertWaits(next.query(row.name()), "does not know");
             }
         }
     }
 
     private void aNewLeaderCommitsOnlyWhatAllCanRead() {
-        TableNode next = nodes.get("r3");
+        TableNode next = nodes.get("r1");
         for (Row row : ChangeTable.rows(WORKS, WAITS)) {
             // Only the leader reads the commands of an event-sourced state machine.
-            TableNode client = row.place() == Place.COMMAND ? next : nodes.get("r1");
+            TableNode client = row.place() == Place.COMMAND ? next : nodes.get("r3");
             if (row.expected() == WORKS) {
-                done(client.submit(row, WITHIN));
+                done(client.submit(row));
             } else if (row.place() == Place.COMMAND) {
-                done(client.submit(row, WITHIN));
-                assertWaits(next.log(row), row.subject(), "r1, r2");
+                done(client.submit(row));
+                assertWaits(next.log(row), row.subject(), "r2, r3");
                 waiting.add(next.logInSession(row, ROLLOUT).toCompletableFuture());
             } else {
                 String subject = row.hasFlag() ? "the field Flags." + row.field() : row.subject();
-                assertWaits(client.submit(row, WITHIN), subject, "r1, r2");
-                waiting.add(next.submitInSession(row, ROLLOUT).toCompletableFuture());
+                assertWaits(client.submit(row), subject, "r2, r3");
+                waiting.add(next.submit(Action.USE, row.name(), ROLLOUT).toCompletableFuture());
             }
         }
-        assertWaits(nodes.get("r1").query(NEW_REPLY.name()), NEW_REPLY.subject());
+        assertWaits(nodes.get("r3").query(NEW_REPLY.name()), NEW_REPLY.subject());
     }
 
     private void timersMessagesAndHandlersWait() {
-        TableNode next = nodes.get("r3");
+        TableNode next = nodes.get("r1");
         for (Action way : List.of(Action.BY_TIMER, Action.BY_MESSAGE, Action.BY_HANDLER)) {
             done(next.submit(way, NEW_EVENT.name(), WITHIN));
         }
@@ -179,7 +185,7 @@ class ChangeTableGroupTest {
 
     /** More of them than a session may have outstanding, on the session of the waiting ones. */
     private void unchangedCommandsGoOn() {
-        TableNode next = nodes.get("r3");
+        TableNode next = nodes.get("r1");
         for (int round = 0; round < 11; round++) {
             Stream.generate(() -> next.submit(Action.USE, UNCHANGED, WITHIN))
                     .limit(100)
@@ -190,7 +196,7 @@ class ChangeTableGroupTest {
     }
 
     private void aSnapshotThatOthersCouldNotReadIsWithheld() {
-        TableNode next = nodes.get("r3");
+        TableNode next = nodes.get("r1");
         done(next.submit(Action.WITHOUT_FLAG, NEW_STATE.name(), WITHIN));
         var withheld = done(next.shop().snapshot(WITHIN));
         await(
@@ -205,17 +211,17 @@ class ChangeTableGroupTest {
         waiting.forEach(outcome -> outcome.join().orElseThrow());
         await(
                 () ->
-                        assertThat(nodes.get("r1").noted())
+                        assertThat(nodes.get("r3").noted())
                                 .contains("BY_TIMER", "BY_MESSAGE", "BY_HANDLER"));
-        done(nodes.get("r1").query(NEW_COMMAND.name()));
-        done(nodes.get("r1").query(NEW_REPLY.name()));
-        done(nodes.get("r1").submit(NEW_STATE, WITHIN));
+        done(nodes.get("r3").query(NEW_COMMAND.name()));
+        done(nodes.get("r3").query(NEW_REPLY.name()));
+        done(nodes.get("r3").submit(NEW_STATE));
         snapshot();
         assertHealthy();
     }
 
     private void snapshot() {
-        var at = done(nodes.get("r1").shop().snapshot(WITHIN));
+        var at = done(nodes.get("r3").shop().snapshot(WITHIN));
         await(
                 () ->
                         assertThat(nodes.values())
@@ -224,22 +230,23 @@ class ChangeTableGroupTest {
 
     private void aRetiredKindThatIsGoneWorks() {
         snapshot();
-        restart("r3", "retiring");
-        done(nodes.get("r3").submit(Action.USE, UNCHANGED, WITHIN));
-        nodes.get("r1").lead();
-        assertWaits(nodes.get("r1").submit(RETIRED, WITHIN), RETIRED.subject());
+        restart("r1", "retiring");
+        done(nodes.get("r1").submit(Action.USE, UNCHANGED, WITHIN));
+        nodes.get("r3").lead();
+        assertHealthy();
+        assertWaits(nodes.get("r3").submit(RETIRED), RETIRED.subject());
     }
 
     private void aRefusedReleaseWithAnEmptyDiskStops() {
-        stop("r3");
-        TableNode empty = start("r3", "refused", "empty");
+        stop("r1");
+        TableNode empty = start("r1", "refused", "empty");
         await(
                 () ->
                         assertThat(empty.failures())
                                 .hasSize(3)
                                 .allMatch(why -> why.contains("this release is refused")));
-        stop("r3");
-        done(nodes.get("r1").submit(Action.USE, UNCHANGED, WITHIN));
+        stop("r1");
+        done(nodes.get("r3").submit(Action.USE, UNCHANGED, WITHIN));
         assertHealthy();
     }
 
@@ -262,6 +269,7 @@ class ChangeTableGroupTest {
                             ReplicaStatus replica = ofNode.get(group);
                             assertThat(replica.versions().orElseThrow().halted()).isEmpty();
                             assertThat(replica.quarantine()).isEmpty();
+                            assertThat(replica.versions().orElseThrow().shape()).isNotEmpty();
                             assertThat(replica.appliedIndex())
                                     .isPositive()
                                     .isEqualTo(all.get(0).get(group).appliedIndex());

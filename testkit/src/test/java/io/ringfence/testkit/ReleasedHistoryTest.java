@@ -29,6 +29,7 @@ class ReleasedHistoryTest {
                 .history(new HistoryFolder(folder, true))
                 .run();
         assertThat(folder.resolve(EVENTS)).hasContent(released);
+        assertThat(folder.resolve("Seating.ByEvents-types.txt")).content().contains("@ record");
     }
 
     @ParameterizedTest(name = "wrapped codec: {0}")

@@ -121,13 +121,9 @@ final class TableNode implements AutoCloseable {
     }
 
     /** Without a session, so a rejection is not retried. */
-    CompletionStage<Outcome<Reply<Object>>> submit(Row row, Duration within) {
+    CompletionStage<Outcome<Reply<Object>>> submit(Row row) {
         var group = row.place() == Place.MESSAGE ? partition() : shop();
-        return group.submit(machine.command(Action.USE, row.name()), within);
-    }
-
-    CompletionStage<Outcome<Reply<Object>>> submitInSession(Row row, Duration within) {
-        return submit(Action.USE, row.name(), within);
+        return group.submit(machine.command(Action.USE, row.name()), WITHIN);
     }
 
     /** In the host's session. */
