@@ -80,12 +80,17 @@ final class LeaderVersions {
         return new Program(false, group.version(), group.format(), shape, false);
     }
 
-    /** A new group has no earlier release to go back to, and a partition follows its group. */
+    /**
+     * A new group has no earlier release to go back to, and a partition follows its group. Without
+     * a version, an event-sourced group could not even serve the operator's request.
+     */
     static boolean awaitsOperator(LeaderStep step) {
         if (!isManual(step) || step.state().groupRelease().isPresent()) return false;
-        Log log = step.replication().log();
-        return log.version() > 0
-                || !log.base().equals(EntryId.ZERO)
+        Replication r = step.replication();
+        Log log = r.log();
+        if (log.version() > 0) return true;
+        if (r.ahead().isEmpty() || LeaderCommands.deciding(r).isPresent()) return false;
+        return !log.base().equals(EntryId.ZERO)
                 || log.range(Index.of(1), log.lastId().index()).stream()
                         .anyMatch(entry -> entry.content() instanceof Content.Command);
     }

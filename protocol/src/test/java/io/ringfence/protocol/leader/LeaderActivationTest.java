@@ -35,7 +35,6 @@ class LeaderActivationTest {
 
     private LeaderFixture leader;
 
-    /** A group that has no commands yet. */
     private void start(LeaderFixture fencing, Program r1, Program r2, Program r3) {
         leader =
                 fencing.opened(asVoter(R1), "0/0", r1)
@@ -131,6 +130,13 @@ class LeaderActivationTest {
     @Test
     void aNewGroupNeedsNoOperator() {
         start(manual(A));
+
+        assertActive(A);
+    }
+
+    @Test
+    void aGroupThatCannotServeWithoutAVersionNeedsNoOperator() {
+        start(LeaderFixture.fencingWithEvents("1/1"), manual(A), manual(A), manual(A));
 
         assertActive(A);
     }
