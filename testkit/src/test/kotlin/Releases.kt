@@ -57,3 +57,13 @@ class Last<C : Any>(private val type: Class<C>) : StateMachine<String, C, String
     override fun codec() = JsonCodec.of(type, String::class.java)
     override fun snapshots(): SnapshotCodec<String> = JsonCodec.snapshots(String::class.java)
 }
+
+/** The same shop with partitions, of which it uses one. */
+class Keyed<S : Any, C : Any, E : Any>(private val shop: Shop<S, C, E>) :
+    Partitioned<S, C, E, String>, EventSourced<S, C, E, String> by shop {
+    override fun key(command: C) = "all"
+    override fun query(state: S, context: Context, query: C) = shop.query(state, context, query)
+    override fun codec(): Codec<C, String> = shop.codec()
+    override fun events(): EventCodec<E> = shop.events()
+    override fun snapshots(): SnapshotCodec<S> = shop.snapshots()
+}

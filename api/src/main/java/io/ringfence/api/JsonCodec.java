@@ -8,9 +8,10 @@ import io.ringfence.api.internal.codec.JsonCommands;
  * {"Add":{"amount":1}}}. Needs {@code jackson-databind}, which comes with {@code ringfence-node},
  * but not with {@code ringfence-api}.
  *
- * <p>Stored data must stay readable, so do not rename records or their fields. You can add a field:
- * it is read as null, 0 or false from earlier data, and is omitted while it has that value. Upgrade
- * every node and service before you set the field, because earlier releases reject unknown fields.
+ * <p>Stored data must stay readable, so a group refuses a release that removes or renames a kind or
+ * a field. You can add a field: it is read as null, 0 or false from earlier data, and is omitted
+ * while it has that value. A command that sets it waits until all nodes are upgraded. Within a
+ * group, a field that is added to a Kotlin class has its default in that place.
  *
  * <p>Each command and reply is read back when it is encoded. The manual's page on types lists the
  * types that work; {@link JsonMapping} adds Jackson modules for others.
