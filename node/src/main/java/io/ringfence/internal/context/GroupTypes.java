@@ -50,6 +50,9 @@ public final class GroupTypes {
     /** The shape that {@link #missing} comes from. */
     private TypeShape defaultsOf = TypeShape.NONE;
 
+    private TypeShape seenInLog = TypeShape.NONE;
+    private TypeShape seenInGroup = TypeShape.NONE;
+
     private GroupTypes(
             Program program,
             ReleaseTypes release,
@@ -123,10 +126,13 @@ public final class GroupTypes {
         return DataFormat.with(() -> then, codec);
     }
 
-    /** A new replica of a partition replays old shapes, while its node knows the active one. */
+    /** Either a partition's replica or its node's table may be behind the other. */
     private TypeShape newest(TypeShape own) {
-        if (own.hasTypesOf(release.shape())) return own;
-        return groupRelease().map(GroupRelease::shape).filter(all -> !all.isEmpty()).orElse(own);
+        TypeShape all = groupRelease().map(GroupRelease::shape).orElse(TypeShape.NONE);
+        if (all.isEmpty() || all.hasTypesOf(own)) return own;
+        return own.isEmpty() || release.additions(all).size() < release.additions(own).size()
+                ? all
+                : own;
     }
 
     /**
@@ -136,8 +142,12 @@ public final class GroupTypes {
     @SuppressWarnings("ReferenceEquality") // each write passes here, and the log keeps its instance
     public boolean followDefaults(TypeShape own) {
         if (!release.hasKotlin()) return false;
+        TypeShape all = groupRelease().map(GroupRelease::shape).orElse(TypeShape.NONE);
+        if (own == seenInLog && all == seenInGroup) return false;
+        seenInLog = own;
+        seenInGroup = all;
         TypeShape shape = newest(own);
-        if (shape == defaultsOf) return false;
+        if (shape.equals(defaultsOf)) return false;
         MissingFields before = release.missingFields(defaultsOf);
         MissingFields after = release.missingFields(shape);
         defaultsOf = shape;

@@ -44,7 +44,8 @@ final class LeaderVersions {
         if (!other || version == 0) return Optional.empty();
         // Without a snapshot all replicas have replayed the whole log, and have the original order.
         boolean reorders = log.format() == 0 && format > 0 && snapshots.mayExist(step);
-        boolean taken = log.shape().isEmpty() && step.state().groupRelease().isPresent();
+        // A partition may skip a shape, so it takes the defaults that its group has stored.
+        boolean taken = step.state().groupRelease().isPresent();
         return Optional.of(
                 new Content.VersionRaised(
                         version,
@@ -75,8 +76,8 @@ final class LeaderVersions {
         Program own = own(step);
         if (own.version() < group.version() || own.format() < group.format()) return Program.VOTER;
         TypeShape shape = step.replication().log().shape();
-        if (shape.isEmpty()) shape = group.shape();
-        else if (own.shape().hasTypesOf(group.shape())) shape = own.shape();
+        boolean follows = shape.isEmpty() || own.shape().hasTypesOf(group.shape());
+        if (follows && !shape.hasTypesOf(group.shape())) shape = group.shape();
         return new Program(false, group.version(), group.format(), shape, false);
     }
 
