@@ -26,16 +26,17 @@ import java.util.random.RandomGenerator;
 
 /** An application with a partitioned {@link Ledger}. It responds to each line of its input. */
 public final class LedgerNode {
-    private static final Duration WITHIN = Duration.ofMinutes(2);
+    private static final Duration WITHIN = Duration.ofMinutes(4);
+    private static final Duration NOTE_WITHIN = Duration.ofSeconds(1);
     private static final int ACCOUNTS = 40;
-    private static final int CLIENTS = 8;
-    private static final Executor AFTER_A_PAUSE =
-            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     private final PartitionedClient<Command, Totals> ledger;
     private final AtomicLong done = new AtomicLong();
     private final AtomicLong unknown = new AtomicLong();
+    private final AtomicLong rejected = new AtomicLong();
     private final Semaphore halted = new Semaphore(0);
+    private int clients;
+    private volatile Executor afterAPause;
     private volatile boolean halting;
 
     private LedgerNode(PartitionedClient<Command, Totals> ledger) {
@@ -65,7 +66,9 @@ public final class LedgerNode {
     private Object respond(String[] words) throws InterruptedException {
         return switch (words[0].replaceAll("\\d", "")) {
             case "fill" -> fill(Integer.parseInt(words[1]));
-            case "transfer" -> startTransfers();
+            case "transfer" -> startTransfers(Integer.parseInt(words[1]), Long.parseLong(words[2]));
+            case "send" -> submit(new Ledger.Transfer(words[1], words[2], 1), WITHIN);
+            case "note" -> submit(new Ledger.Note(words[1], "text"), NOTE_WITHIN);
             case "done" -> done.get();
             case "halt" -> halt();
             case "totals" -> totals();
@@ -77,17 +80,21 @@ public final class LedgerNode {
     /** Stores that many MiB. */
     private int fill(int mebibytes) {
         for (int n = 0; n < mebibytes * 32; n++) {
-            ledger.submit(new Ledger.Note("n" + n, "x".repeat(32 << 10)), WITHIN)
-                    .toCompletableFuture()
-                    .join()
-                    .orElseThrow();
+            submit(new Ledger.Note("n" + n, "x".repeat(32 << 10)), WITHIN).orElseThrow();
         }
         return mebibytes;
     }
 
-    private int startTransfers() {
-        for (int client = 0; client < CLIENTS; client++) next();
-        return CLIENTS;
+    private Outcome<Totals> submit(Command command, Duration within) {
+        return ledger.submit(command, within).toCompletableFuture().join();
+    }
+
+    private int startTransfers(int count, long pauseMillis) {
+        afterAPause = CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS);
+        clients = count;
+        halting = false;
+        for (int client = 0; client < clients; client++) next();
+        return clients;
     }
 
     private void next() {
@@ -106,15 +113,16 @@ public final class LedgerNode {
                         outcome -> {
                             if (outcome instanceof Outcome.Done) done.incrementAndGet();
                             if (outcome instanceof Outcome.Unknown) unknown.incrementAndGet();
-                            AFTER_A_PAUSE.execute(this::next);
+                            if (outcome instanceof Outcome.Rejected) rejected.incrementAndGet();
+                            afterAPause.execute(this::next);
                         });
     }
 
-    /** The transfers that were done, and those with an unknown outcome. */
+    /** Counts the transfers since the last halt: done, of unknown outcome, and rejected. */
     private String halt() throws InterruptedException {
         halting = true;
-        halted.acquire(CLIENTS);
-        return done + " " + unknown;
+        halted.acquire(clients);
+        return done.getAndSet(0) + " " + unknown.getAndSet(0) + " " + rejected.getAndSet(0);
     }
 
     private String totals() {

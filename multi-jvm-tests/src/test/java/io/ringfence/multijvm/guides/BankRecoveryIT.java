@@ -6,6 +6,7 @@ import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
+import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Terminal;
 import java.io.IOException;
 import java.net.URI;
@@ -36,6 +37,7 @@ class BankRecoveryIT {
     /** The bank uses four ports above each of this one, and 100 and 200 more. */
     private final int base = Ports.freeInARow(205);
 
+    private final String[] archive = SharedClasses.options().toArray(String[]::new);
     private final HttpClient http = HttpClient.newHttpClient();
     private final TutorialPage page =
             TutorialPage.read("../operate/backup-and-recovery.md", Map.of());
@@ -100,10 +102,11 @@ class BankRecoveryIT {
     }
 
     private void start(Path classes) {
+        // Ringfence comes first, so that its class data sharing archive matches.
         String line =
                 "java -Dbank.base-port=%d -cp '%s:%s:%s' bank.demo.Demo data"
-                        .formatted(base, classes, EXAMPLE.resolve("resources"), NodeProcess.jar());
-        bank = Terminal.run(line, root, "bank");
+                        .formatted(base, NodeProcess.jar(), classes, EXAMPLE.resolve("resources"));
+        bank = Terminal.run(line, root, "bank", archive);
         Await.until(
                 "the bank is ready",
                 WITHIN,
@@ -120,7 +123,7 @@ class BankRecoveryIT {
     }
 
     private Terminal run(String line) {
-        Terminal command = Terminal.run(line, root, "command-" + ++commands);
+        Terminal command = Terminal.run(line, root, "command-" + ++commands, archive);
         command.exitCode(WITHIN);
         return command;
     }

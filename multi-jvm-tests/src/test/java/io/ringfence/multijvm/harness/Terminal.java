@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** An interactive shell command that runs in a directory. */
 public final class Terminal {
@@ -33,12 +35,19 @@ public final class Terminal {
 
     /**
      * @param name of the output files, {@code NAME.out} and {@code NAME.err}
+     * @param jvm additional options of every JVM that the command starts
      */
-    public static Terminal run(String command, Path directory, String name) {
+    public static Terminal run(String command, Path directory, String name, String... jvm) {
         // Small, because three run at a time, and tuned for start-up time.
         String small = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
         String path = JAVA + ":" + System.getenv("PATH");
-        String options = small + " '" + NodeProcess.databaseTemplate() + "'";
+        String options =
+                Stream.of(
+                                NodeProcess.UNVERIFIED,
+                                List.of(NodeProcess.databaseTemplate()),
+                                List.of(jvm))
+                        .flatMap(List::stream)
+                        .collect(Collectors.joining("' '", small + " '", "'"));
         return run(command, Map.of("PATH", path, "JAVA_TOOL_OPTIONS", options), directory, name);
     }
 

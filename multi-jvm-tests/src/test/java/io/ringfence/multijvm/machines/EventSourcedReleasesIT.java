@@ -21,14 +21,13 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Upgrades of a shop whose log contains events. At first only r3 runs the earlier release. */
 @TestMethodOrder(OrderAnnotation.class)
 class EventSourcedReleasesIT {
-    private static Application one;
     private static Application two;
     private static TestCluster cluster;
     private static Shops shops;
 
     @BeforeAll
     static void start() throws IOException {
-        one = ShopRelease.EVENTS_ONE.compile("events");
+        Application one = ShopRelease.EVENTS_ONE.compile("events");
         two = ShopRelease.EVENTS_TWO.compile("events");
         cluster = TestCluster.start(ClusterPlan.three("shop-events").patient(), two, two, one);
         shops = new Shops(cluster);
@@ -49,41 +48,35 @@ class EventSourcedReleasesIT {
         ShopSession session = ShopSession.open(shops, "r1");
         JsonNode reserved = session.submit(1, ShopLoad.reserve("mixed", 2)).done();
         Answer<JsonNode> refused = session.submit(2, ShopLoad.resize("mixed", 3));
-        assertThat(refused.rejected().detail()).contains("Resize");
+        assertThat(refused.rejected().detail()).contains(Shops.AWAITS_UPGRADE, "Resize", "r3");
         assertThat(shops.awaitEqual().at("/mixed/quantity").asLong()).isEqualTo(2);
 
         cluster.lead("r1");
         assertThat(session.submit(1, ShopLoad.reserve("mixed", 2)).done()).isEqualTo(reserved);
-        assertThat(session.submit(2, ShopLoad.resize("mixed", 3))).isEqualTo(refused);
-        JsonNode resized = session.submit(3, ShopLoad.resize("mixed", 3)).done();
+        JsonNode resized = session.submit(2, ShopLoad.resize("mixed", 3)).done();
         assertThat(shops.awaitEqual().at("/mixed/quantity").asLong()).isEqualTo(3);
 
         cluster.lead("r3");
-        assertThat(session.submit(3, ShopLoad.resize("mixed", 3)).done()).isEqualTo(resized);
+        assertThat(session.submit(2, ShopLoad.resize("mixed", 3)).done()).isEqualTo(resized);
         assertThat(shops.awaitEqual().at("/mixed/quantity").asLong()).isEqualTo(3);
     }
 
     @Test
     @Order(2)
     @DisplayName(
-            "E1 E3 E5 one node is rolled back, and all are upgraded: each order is decided once, by"
-                    + " the leader of that moment; once a new field is used, the earlier release"
-                    + " reports that it needs the later one")
+            "E1 E3 each order is decided once, by the leader of that moment; a new field waits"
+                    + " for the last node, and then works without a raised version")
     void eachCommandIsDecidedOnce() {
         cluster.lead("r3");
         try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 2)) {
             load.awaitRefusalBy("at most 5");
-            cluster.replace("r1", one);
-            load.awaitMore(12);
-            cluster.replace("r3", two);
-            cluster.lead("r3");
+            cluster.lead("r1");
             load.awaitRefusalBy("at most 3");
-            load.awaitMore(12);
-            assertThat(shops.status("r1")).contains("halted=Optional.empty");
+            assertThat(shops.submit("r2", ShopLoad.reserve("named", 1, "Ann")).rejected().detail())
+                    .contains(Shops.AWAITS_UPGRADE, "the field Reserved.customer", "on r3");
 
+            cluster.replace("r3", two);
             shops.orderForAnn("r3");
-            shops.verifyThatTheEarlierReleaseWaits("r1");
-            cluster.replace("r1", two);
             load.awaitMore(12);
             List<PlacedOrder> asked = load.stop();
             JsonNode orders = shops.awaitEqual();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.TestCluster;
@@ -13,6 +14,8 @@ import java.util.List;
 
 /** The requests that the shop's nodes take, and the checks of their states. */
 public record Shops(TestCluster cluster) {
+    static final String AWAITS_UPGRADE = "waiting for an upgrade";
+
     private static final Duration WITHIN = Duration.ofSeconds(30);
 
     public Answer<JsonNode> submit(String replica, String command, String... headers) {
@@ -50,19 +53,18 @@ public record Shops(TestCluster cluster) {
 
     /** Sends an order with the field that is new in the second release, which replies with it. */
     void orderForAnn(String replica) {
-        JsonNode reply = submit(replica, ShopLoad.reserve("named", 1, "Ann")).done();
+        String order = ShopLoad.reserve("named", 1, "Ann");
+        JsonNode reply = Await.done("the new field is active", () -> submit(replica, order));
         assertThat(reply.at("/reply/Total/customer").asText()).isEqualTo("Ann");
     }
 
-    /** The node reports that it cannot read the log, and the group serves without its state. */
-    void verifyThatTheEarlierReleaseWaits(String replica) {
-        cluster.await(
-                replica + " says what it needs",
-                () -> status(replica).contains("needs a later release"));
-        cluster.await(
-                replica + " knows the leader",
-                () -> cluster.node(replica).view().filter(v -> v.servingEpoch() > 0).isPresent());
-        for (Node node : cluster.nodes()) {
+    /** The node exits with the name that its release lacks, and the group serves without it. */
+    void verifyThatTheEarlierReleaseIsRefused(String replica) {
+        Node refused = cluster.node(replica);
+        assertThat(refused.process().exitCode(TestCluster.FORMING)).isOne();
+        assertThat(refused.hasLogged("the field Reserve.customer was removed")).isTrue();
+        cluster.awaitLeaderNode();
+        for (Node node : cluster.others(replica)) {
             submit(node.replica(), ShopLoad.reserve("meanwhile at " + node.replica(), 1)).done();
         }
     }

@@ -20,7 +20,7 @@ class StateMachineReleasesIT {
     @Test
     @DisplayName(
             "E1 E2 E4 E5 a rule is activated once all nodes know its version, and earlier writes"
-                    + " survive; then the earlier release reports that it needs the later one")
+                    + " survive; then the earlier release is refused")
     void aRuleIsActivatedOnceAllNodesKnowItsVersion() throws IOException {
         Application one = ShopRelease.COMMANDS_ONE.compile("commands");
         Application two = ShopRelease.COMMANDS_TWO.compile("commands");
@@ -32,9 +32,9 @@ class StateMachineReleasesIT {
 
             cluster.stop("r3");
             cluster.start("r3", one);
-            shops.verifyThatTheEarlierReleaseWaits("r3");
+            shops.verifyThatTheEarlierReleaseIsRefused("r3");
             // The node replays the commands of both versions.
-            cluster.replace("r3", two);
+            cluster.start("r3", two);
 
             JsonNode orders = shops.awaitEqual();
             ShopLoad.verify(asked, orders);
@@ -51,7 +51,7 @@ class StateMachineReleasesIT {
             load.awaitRefusalBy("at most 5");
             shops.submit("r2", ShopLoad.reserve("mixed", 5)).done();
             Answer<JsonNode> refused = shops.submit("r2", ShopLoad.resize("mixed", 1));
-            assertThat(refused.rejected().detail()).contains("Resize");
+            assertThat(refused.rejected().detail()).contains(Shops.AWAITS_UPGRADE, "Resize");
             cluster.lead("r2");
             shops.submit("r2", ShopLoad.reserve("later leader", 5)).done();
             cluster.replace("r1", two);

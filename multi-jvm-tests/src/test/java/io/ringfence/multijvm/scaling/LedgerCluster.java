@@ -38,7 +38,7 @@ final class LedgerCluster implements AutoCloseable {
     private final Application application;
     private int commands;
 
-    /** The first of the nodes runs the clients, and so is never killed. */
+    /** Requests go to the first of the nodes, so it has to run. */
     LedgerCluster(String name, int partitions, String... nodes) {
         this.initial = List.of(nodes);
         this.partitions = partitions;
@@ -66,6 +66,12 @@ final class LedgerCluster implements AutoCloseable {
                                         .toString()));
         this.application =
                 new Application(own.jar(), List.of(own.classes().get(0), ledger), own.words());
+    }
+
+    /** The application with other classes of the ledger, on that build of Ringfence. */
+    Application release(Path jar, Path ledger) {
+        return new Application(
+                jar, List.of(application.classes().get(0), ledger), application.words());
     }
 
     Node first() {
@@ -200,7 +206,7 @@ final class LedgerCluster implements AutoCloseable {
 
     /** Stops the clients, and checks that each of their transfers has arrived once. */
     void haltAndCheck() {
-        long[] outcomes = numbers("halt");
+        long[] outcomes = numbers(first(), "halt");
         Totals totals = awaitExact();
         assertThat(totals.sent()).isBetween(outcomes[0], outcomes[0] + outcomes[1]);
         Report.line(
@@ -222,12 +228,12 @@ final class LedgerCluster implements AutoCloseable {
     }
 
     private Totals totals() {
-        long[] all = numbers("totals");
+        long[] all = numbers(first(), "totals");
         return new Totals(all[0], all[1], all[2], all[3]);
     }
 
-    private long[] numbers(String topic) {
-        return Stream.of(first().process().ask(topic).split(" ", -1))
+    static long[] numbers(Node node, String topic) {
+        return Stream.of(node.process().ask(topic).split(" ", -1))
                 .mapToLong(Long::parseLong)
                 .toArray();
     }

@@ -22,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions move under transfers, while the nodes of the moves are killed and paused. */
 class ScalingIT {
+    private static final int CLIENTS = 8;
+    private static final int PAUSE_MILLIS = 100;
+
     @TempDir Path backups;
     private LedgerCluster ledger;
     private int faults;
@@ -36,7 +39,7 @@ class ScalingIT {
         ledger = new LedgerCluster("scaling-small", 4, "r1", "r2", "r3");
         ledger.startAll();
         ledger.first().process().ask("fill", 8);
-        ledger.first().process().ask("transfer");
+        ledger.first().process().ask("transfer", CLIENTS, PAUSE_MILLIS);
 
         ledger.add("r4");
         disturbUntil(() -> ledger.isEven(4), 1);
@@ -53,7 +56,7 @@ class ScalingIT {
         ledger = new LedgerCluster("scaling", 12, "r1", "r2", "r3");
         ledger.startAll();
         ledger.first().process().ask("fill", 48);
-        ledger.first().process().ask("transfer");
+        ledger.first().process().ask("transfer", CLIENTS, PAUSE_MILLIS);
         long before = ledger.liveMebibytes("r1");
 
         List.of("r4", "r5", "r6").forEach(ledger::add);
@@ -80,7 +83,7 @@ class ScalingIT {
     void aBackupOfSixNodesRestoresToFour() throws IOException {
         ledger = new LedgerCluster("scaling-backup", 12, "r1", "r2", "r3", "r4", "r5", "r6");
         ledger.startAll();
-        ledger.first().process().ask("transfer");
+        ledger.first().process().ask("transfer", CLIENTS, PAUSE_MILLIS);
 
         restoreTo(backUp(), 12, "n1", "n2", "n3", "n4");
     }
@@ -180,7 +183,7 @@ class ScalingIT {
         long restored = ledger.awaitExact().sent();
         assertThat(restored).isGreaterThanOrEqualTo(transfers);
 
-        ledger.first().process().ask("transfer");
+        ledger.first().process().ask("transfer", CLIENTS, PAUSE_MILLIS);
         ledger.awaitTransfers();
         ledger.first().process().ask("halt");
         assertThat(ledger.awaitExact().sent()).isGreaterThan(restored);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Upgrades the built-in state machine from the last build that keeps it in data format 0. */
 @Tag("release")
 class BuiltInFormatUpgradeIT {
+    private static final int NEWEST = 4;
     private static final ClusterPlan PLAN = ClusterPlan.three("format").withProfile("default");
 
     private final List<String> keys = new ArrayList<>();
@@ -46,26 +47,27 @@ class BuiltInFormatUpgradeIT {
             for (String leader : List.of("r3", "r2")) leadAndWrite(leader, 0);
 
             upgrade("r2");
-            leadAndWrite("r1", 3);
+            leadAndWrite("r1", NEWEST);
 
             downgrade("r3", earlier);
             Node refused = cluster.node("r3");
             cluster.await(
-                    "the earlier build names the data format, or rejects a clock step",
+                    "the earlier build names the data format, or rejects its journal",
                     TestCluster.FORMING,
                     () -> refused.process().output().stream().anyMatch(this::isRefusal));
-            leadAndWrite("r2", 3);
+            leadAndWrite("r2", NEWEST);
 
             if (refused.isRunning()) cluster.stop("r3");
             cluster.start("r3");
             cluster.awaitBack("r3", TestCluster.FORMING);
-            leadAndWrite("r3", 3);
+            leadAndWrite("r3", NEWEST);
             cluster.awaitConverged(TestCluster.FORMING);
         }
     }
 
     private boolean isRefusal(String line) {
-        return line.contains("the group uses data format 3")
+        return line.contains("the group uses data format " + NEWEST)
+                || line.contains("this version reads")
                 || line.contains("of no kind known here");
     }
 

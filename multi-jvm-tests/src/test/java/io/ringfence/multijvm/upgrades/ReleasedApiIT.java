@@ -51,8 +51,8 @@ class ReleasedApiIT {
     @Test
     void removedTypesAndMethodsAreReported() throws IOException {
         assertThat(incompatibilities(TODAY, released().root()))
-                .contains("io.ringfence.ClockStatus", "steadyMillis()")
-                .contains("io.ringfence.api.", "io.ringfence.http.", "io.ringfence.testkit.");
+                .contains("io.ringfence.PartitionStatus", "retired()")
+                .contains("io.ringfence.api.", "io.ringfence.app.");
     }
 
     /** The report of japicmp on the incompatible classes; empty if there are none. */

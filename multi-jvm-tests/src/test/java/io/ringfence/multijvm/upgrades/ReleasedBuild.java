@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public record ReleasedBuild(Path root) {
     /** What today's build has to go on with. A release puts its own here. */
-    private static final String COMMIT = "e596c5c9";
+    private static final String COMMIT = "95d03993";
 
     private static final Path BUILDS = Path.of("target", "released").toAbsolutePath();
     private static final Duration GIT = Duration.ofMinutes(1);

@@ -1,0 +1,53 @@
+package io.ringfence.multijvm.scaling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.multijvm.harness.Application;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** A release of {@link io.ringfence.Ledger}, as the changes to its source. */
+record LedgerRelease(String name, Map<String, String> changes) {
+    static final LedgerRelease FIRST = new LedgerRelease("first", Map.of());
+
+    /** Raises the version, and always fills a new field in the event of a note. */
+    static final LedgerRelease SECOND =
+            new LedgerRelease(
+                    "second",
+                    Map.of(
+                            "record Noted(String account, String text)",
+                            "record Noted(String account, String text, String channel)",
+                            "new Noted(c.account(), c.text())",
+                            "new Noted(c.account(), c.text(), \"web\")",
+                            "public Book empty() {",
+                            "public int version() { return 2; } public Book empty() {"));
+
+    /** Removes a field from the event of a note. */
+    static final LedgerRelease WITHOUT_TEXT =
+            new LedgerRelease(
+                    "without-text",
+                    Map.of(
+                            "record Noted(String account, String text)",
+                            "record Noted(String account)",
+                            "new Noted(c.account(), c.text())",
+                            "new Noted(c.account())",
+                            "e.text()",
+                            "\"\""));
+
+    private static final Path SOURCE = Path.of("../node/src/test/java/io/ringfence/Ledger.java");
+
+    /** Compiles the release against that build of Ringfence, and returns its classes. */
+    Path compile(Path jar) throws IOException {
+        String source = Files.readString(SOURCE);
+        for (Map.Entry<String, String> change : changes.entrySet()) {
+            assertThat(source).containsOnlyOnce(change.getKey());
+            source = source.replace(change.getKey(), change.getValue());
+        }
+        Path directory = Files.createDirectories(Path.of("target", "releases", "ledger-sources"));
+        Path file = Files.writeString(directory.resolve("Ledger.java"), source);
+        return Application.compile("ledger-" + name, jar, List.of(file));
+    }
+}

@@ -1,0 +1,293 @@
+package io.ringfence.multijvm.scaling;
+
+import static io.ringfence.multijvm.scaling.LedgerCluster.items;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.multijvm.harness.Application;
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.BuildsAhead;
+import io.ringfence.multijvm.harness.Node;
+import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.upgrades.ReleasedBuild;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Four nodes with partitions get new releases, while each of them sends transfers. */
+class PartitionedReleasesIT {
+    private static final int PARTITIONS = 4;
+    private static final int FORMAT_BEFORE_SHAPES = 3;
+    private static final int FORMAT = 4;
+    private static final String MANUAL = "-Dringfence.activation=manual";
+
+    /** What each node has to transfer before a rollout goes on. */
+    private static final int TRANSFERS = 3;
+
+    /** Between two transfers of a node. */
+    private static final int PAUSE_MILLIS = 300;
+
+    private final LedgerCluster ledger =
+            new LedgerCluster("releases", PARTITIONS, "r1", "r2", "r3", "r4");
+    private final TestCluster cluster = ledger.cluster;
+
+    /** An account in each partition. */
+    private final List<String> accounts = new ArrayList<>();
+
+    private final Set<Node> transferring = new LinkedHashSet<>();
+    private long transfers;
+
+    @BuildsAhead.Build
+    static ReleasedBuild released() throws IOException {
+        return ReleasedBuild.of("95d03993");
+    }
+
+    @AfterEach
+    void end() {
+        ledger.close();
+    }
+
+    @Test
+    @DisplayName(
+            "E5 E12 E13 E14 a group learns its first shape, refuses a release without a field, and"
+                    + " rolls one with a new field and version out and back: no transfer fails")
+    void noReleaseStopsATransfer() throws IOException {
+        Path earlierJar = released().jar();
+        Path jar = NodeProcess.jar();
+        Application earlier = ledger.release(earlierJar, LedgerRelease.FIRST.compile(earlierJar));
+        Application first = earlier.withJar(jar);
+        Application second = ledger.release(jar, LedgerRelease.SECOND.compile(jar));
+        Application withoutText = ledger.release(jar, LedgerRelease.WITHOUT_TEXT.compile(jar));
+        String template = NodeProcess.databaseTemplate();
+        try {
+            cluster.nodes().forEach(node -> cluster.start(node.replica(), earlier, template));
+            pause("the earlier build runs");
+            findAccounts();
+            upgradeRingfence(first);
+            assertRefused("r1", withoutText);
+            rollOutAndBack(first, second);
+            activate();
+        } catch (RuntimeException | AssertionError e) {
+            throw cluster.withLogs(e);
+        }
+    }
+
+    /** While two nodes are down, messages wait, and pass from an earlier leader to a later one. */
+    private void upgradeRingfence(Application first) {
+        assertNoteIsDone("r1");
+        replace("r1", first);
+        List<Integer> unserved = partitionsOn("r3", "r4");
+        stop("r3");
+        stop("r4");
+        int sender = partitionsOn("r1", "r2").get(0);
+        lead("r2", sender);
+        for (int receiver : unserved) send(sender, receiver);
+        lead("r1", sender);
+        cluster.await(
+                "messages wait at the upgraded leader",
+                () -> row(sender).at("/messages/waiting").asInt() >= unserved.size());
+        cluster.start("r3", first);
+        cluster.start("r4", first);
+        pause("three nodes have this build");
+        assertActive(1, FORMAT_BEFORE_SHAPES);
+
+        replace("r2", first);
+        awaitActive(1, FORMAT);
+    }
+
+    private void assertRefused(String replica, Application release) {
+        stop(replica);
+        cluster.start(replica, release);
+        NodeProcess refused = cluster.node(replica).process();
+        assertThat(refused.exitCode(TestCluster.FORMING)).isOne();
+        assertThat(String.join("\n", refused.errorOutput()))
+                .contains("the field Noted.text was removed or renamed: keep it", "retired()");
+        awaitTransfers();
+    }
+
+    /** Starts with r1 down, and ends with the second release on all nodes. */
+    private void rollOutAndBack(Application first, Application second) {
+        cluster.start("r1", second);
+        pause("r1 is upgraded");
+        assertNoteWaits("r1", "on r2, r3, r4");
+        assertNoteIsDone("r4");
+        replace("r2", second);
+        replace("r3", second);
+        assertNoteWaits("r3", "on r4");
+
+        replace("r3", first);
+        assertNoteIsDone("r3");
+
+        replace("r3", second, MANUAL);
+        replace("r4", second, MANUAL);
+        assertNoteWaits("r4", "run ringfence activate");
+
+        replace("r2", first, MANUAL);
+        assertNoteIsDone("r2");
+        replace("r2", second, MANUAL);
+        assertActive(1, FORMAT);
+    }
+
+    private void activate() {
+        ledger.run("activate");
+        awaitActive(2, FORMAT);
+        for (Node node : cluster.nodes()) assertNoteIsDone(node.replica());
+        pause("the second release is active");
+        for (Node node : cluster.nodes()) {
+            assertThat(node.process().output())
+                    .noneMatch(line -> line.contains("needs a later release"))
+                    .noneMatch(line -> line.contains("CRITICAL"));
+        }
+    }
+
+    private void replace(String replica, Application release, String... options) {
+        stop(replica);
+        cluster.start(replica, release, options);
+        pause(replica + " is replaced");
+    }
+
+    private void stop(String replica) {
+        haltTransfers(cluster.node(replica));
+        cluster.stop(replica);
+    }
+
+    /** No replica has halted, all nodes transfer, and each message arrives before the next step. */
+    private void pause(String step) {
+        for (Node node : cluster.nodes()) {
+            cluster.await(
+                    node.replica() + " is ready",
+                    () -> node.get("/health/ready").path("ready").asBoolean());
+        }
+        cluster.await(
+                "the group is healthy",
+                () -> ledger.placement().at("/health/state").asText().equals("healthy"));
+        cluster.nodes().forEach(this::startTransfers);
+        awaitTransfers();
+        cluster.nodes().forEach(this::haltTransfers);
+        assertThat(ledger.awaitExact().sent()).isEqualTo(transfers);
+        Report.line("%s, after %d transfers", step, transfers);
+        cluster.nodes().forEach(this::startTransfers);
+    }
+
+    private void startTransfers(Node node) {
+        if (transferring.add(node)) node.process().ask("transfer", 1, PAUSE_MILLIS);
+    }
+
+    private void awaitTransfers() {
+        Map<Node, Long> wanted = new LinkedHashMap<>();
+        for (Node node : transferring) wanted.put(node, done(node) + TRANSFERS);
+        wanted.forEach(
+                (node, count) ->
+                        cluster.await(node.replica() + " transfers", () -> done(node) >= count));
+    }
+
+    private static long done(Node node) {
+        return LedgerCluster.numbers(node, "done")[0];
+    }
+
+    private void haltTransfers(Node node) {
+        transferring.remove(node);
+        long[] outcomes = LedgerCluster.numbers(node, "halt");
+        assertThat(outcomes).as("done, unknown and rejected at " + node.replica()).endsWith(0, 0);
+        transfers += outcomes[0];
+    }
+
+    private void send(int sender, int receiver) {
+        assertThat(
+                        ledger.first()
+                                .process()
+                                .ask("send", accounts.get(sender), accounts.get(receiver)))
+                .startsWith("Done");
+        transfers++;
+    }
+
+    private void assertNoteWaits(String leader, String remedy) {
+        awaitNote(leader, "Overloaded", "the field Noted.channel", remedy);
+        assertActive(1, FORMAT);
+    }
+
+    private void assertNoteIsDone(String leader) {
+        awaitNote(leader, "Done");
+    }
+
+    /** Repeats the note, because a leader may move, and learns of other nodes with a delay. */
+    private void awaitNote(String leader, String... words) {
+        int partition = partitionsOn(leader).get(0);
+        AtomicReference<String> outcome = new AtomicReference<>();
+        Await.until(
+                "a note that " + leader + " decides on has the outcome " + List.of(words),
+                TestCluster.FORMING,
+                () -> {
+                    lead(leader, partition);
+                    outcome.set(ledger.first().process().ask("note", accounts.get(partition)));
+                    return List.of(words).stream().allMatch(outcome.get()::contains);
+                },
+                outcome::get);
+    }
+
+    private void lead(String replica, int partition) {
+        byte[] to = ("{\"to\":\"" + replica + "\"}").getBytes(StandardCharsets.UTF_8);
+        String route = "/groups/ledger-" + partition + "/v1/leader/transfer";
+        cluster.await(
+                replica + " leads partition " + partition,
+                () -> cluster.node(replica).client().raw("POST", route, to).isDone());
+    }
+
+    private void assertActive(int version, int format) {
+        assertThat(active()).containsOnly(List.of(version, format));
+    }
+
+    private void awaitActive(int version, int format) {
+        List<Integer> wanted = List.of(version, format);
+        cluster.await(
+                "all partitions have the version and data format " + wanted,
+                () -> Set.copyOf(active()).equals(Set.of(wanted)));
+    }
+
+    /** The version and the data format of each partition. */
+    private List<List<Integer>> active() {
+        return items(get("/v1/cluster").path("partitions")).stream()
+                .map(partition -> partition.path("rules"))
+                .map(rules -> List.of(rules.path("version").asInt(), rules.path("format").asInt()))
+                .toList();
+    }
+
+    private void findAccounts() {
+        for (int n = 0; accounts.size() < PARTITIONS; n++) {
+            if (get("/v1/partitions?key=a" + n).at("/partitions/0/partition").asInt()
+                    == accounts.size()) accounts.add("a" + n);
+        }
+    }
+
+    private List<Integer> partitionsOn(String... replicas) {
+        return items(get("/v1/partitions").path("partitions")).stream()
+                .filter(
+                        row ->
+                                items(row.path("nodes")).stream()
+                                        .map(JsonNode::asText)
+                                        .toList()
+                                        .containsAll(List.of(replicas)))
+                .map(row -> row.path("partition").asInt())
+                .toList();
+    }
+
+    private JsonNode row(int partition) {
+        return ledger.placement().path("partitions").path(partition);
+    }
+
+    private JsonNode get(String route) {
+        return Await.done(route, () -> ledger.first().client().raw("GET", route, new byte[0]));
+    }
+}
