@@ -39,11 +39,11 @@ record SimRelease(int number, boolean manual) {
     }
 
     DecidingState.Decider<EntryId> decider(SimGrowth.Decider plain) {
-        return number == 0 ? plain : new Decider(this, plain, TypeReaders.NONE.shapes());
+        return number == 0 ? plain : new Typed(this, plain, List.of());
     }
 
     /** A third of the commands and timers have an event of the release's newest kind. */
-    private record Decider(SimRelease release, SimGrowth.Decider plain, List<TypeShape> readers)
+    private record Typed(SimRelease release, SimGrowth.Decider plain, List<TypeShape> readers)
             implements SimGrowth.Decider {
         @Override
         public EncodedDecision<EntryId> decide(
@@ -71,8 +71,8 @@ record SimRelease(int number, boolean manual) {
         }
 
         @Override
-        public Decider readBy(TypeReaders now) {
-            return now.shapes().equals(readers) ? this : new Decider(release, plain, now.shapes());
+        public Typed readBy(TypeReaders now) {
+            return now.shapes().equals(readers) ? this : new Typed(release, plain, now.shapes());
         }
 
         @Override

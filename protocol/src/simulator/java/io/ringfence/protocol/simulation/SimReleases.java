@@ -10,9 +10,6 @@ final class SimReleases implements SimFeature {
     private static final String PASSES = "no command waits once all nodes run one release";
     private static final int STEPS_PER_DEPLOYMENT = 40;
 
-    /** A release's number is one digit, so that its kinds are in the order of a shape's text. */
-    private static final int RELEASES_MAX = 9;
-
     private final Simulation run;
     private final SplittableRandom chance;
     private final boolean active;
@@ -54,7 +51,7 @@ final class SimReleases implements SimFeature {
         } else if (chance.nextInt(3) == 0) {
             run.count("rollbacks");
             deploy(n, target - 1);
-        } else if (isActive() && target < RELEASES_MAX) {
+        } else if (isActive()) {
             run.count("releases activated");
             target++;
         } else {
