@@ -131,8 +131,8 @@ class HistoryTypesTest {
                           the kind Command.Reset was removed or renamed: keep a class with that\
                          name. If no stored data contains it any more, list "Command.Reset" in\
                          retired()
-                          If no release has these names yet, restore %s and the history beside it as\
-                         your last release had them, or delete them if there is no release: the\
+                          If no release has these names yet, restore %s and the history beside it\
+                         as your last release had them, or delete them if there is no release: the\
                          next run records the new names\
                         """
                                 .formatted(types));

@@ -31,13 +31,15 @@ final class TableReleases implements AutoCloseable {
             import io.ringfence.api.Partitioned;
             import io.ringfence.testkit.TableShop;
             import io.ringfence.testkit.TableShop.*;
+            import java.util.Set;
             %s
             public class Shop extends TableShop<COMMAND, EVENT, REPLY, MESSAGE, STATE, Flags> {
                 %s
-                protected boolean needsFlag(String row) { return java.util.Set.of(%s).contains(row); }
-                public java.util.Set<String> retired() { return java.util.Set.of(%s); }
+                protected boolean needsFlag(String row) { return Set.of(%s).contains(row); }
+                public Set<String> retired() { return Set.of(%s); }
                 public static class Keyed extends Shop implements Partitioned<
-                        State<STATE>, Command<COMMAND, MESSAGE>, Event<EVENT, Flags>, Reply<REPLY>> {
+                        State<STATE>, Command<COMMAND, MESSAGE>,
+                        Event<EVENT, Flags>, Reply<REPLY>> {
                     public String key(Command<COMMAND, MESSAGE> command) { return "all"; }
                 }
             }

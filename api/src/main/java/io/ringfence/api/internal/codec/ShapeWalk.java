@@ -105,6 +105,10 @@ final class ShapeWalk {
             if (raw == Optional.class) return nameOf(type.containedTypeOrUnknown(0), place);
             if (raw == byte[].class || raw == char[].class) return raw.getComponentType() + "s";
             if (type.isContainerType()) return container(type, place + "[]");
+            if (raw == Iterable.class) {
+                JavaType content = type.containedTypeOrUnknown(0);
+                return container(mapper.getTypeFactory().constructArrayType(content), place + "[]");
+            }
             boolean plain = raw.isPrimitive() || raw.getName().startsWith("java.");
             return plain && !raw.isEnum() ? raw.getName() : named(type);
         } catch (JsonMappingException | InaccessibleObjectException | IllegalArgumentException e) {

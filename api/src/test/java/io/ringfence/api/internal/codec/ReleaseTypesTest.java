@@ -47,9 +47,9 @@ class ReleaseTypesTest {
     interface V1 {
         sealed interface Event {}
 
-        record Added(String item, int pieces) implements Event {}
+        record Added(String item, int pieces) implements V1.Event {}
 
-        record Tree(int value, List<Tree> children) {}
+        record Tree(int value, List<V1.Tree> children) {}
 
         record Seat(int row, String name) {}
 
@@ -64,11 +64,11 @@ class ReleaseTypesTest {
     interface V2 {
         sealed interface Event {}
 
-        record Added(String item, long pieces, Optional<String> note) implements Event {}
+        record Added(String item, long pieces, Optional<String> note) implements V2.Event {}
 
-        record Closed() implements Event {}
+        record Closed() implements V2.Event {}
 
-        record Tree(int value, List<Tree> children, String label) {}
+        record Tree(int value, List<V2.Tree> children, String label) {}
 
         record Seat(int row, String name, boolean aisle) {}
 
@@ -302,6 +302,14 @@ class ReleaseTypesTest {
                 .singleElement()
                 .asString()
                 .contains("was changed from java.lang.String to java.lang.Long");
+    }
+
+    @Test
+    void theContentOfAnIterableCounts() {
+        Release before = of(new TypeReference<Box<Iterable<V1.Color>>>() {});
+        Release after = of(new TypeReference<Box<Iterable<V2.Color>>>() {});
+        assertThat(after.waitsFor(before, new Box<>(List.of(V2.Color.RED)))).isEmpty();
+        assertThat(after.waitsFor(before, new Box<>(List.of(V2.Color.BLUE)))).isPresent();
     }
 
     /** Its keys are written as plain texts. */
