@@ -2,6 +2,7 @@ package shop
 
 import com.fasterxml.jackson.annotation.JsonProperty
 import io.ringfence.api.*
+import io.ringfence.testkit.EventSourcedSource
 import io.ringfence.testkit.MachineCheck
 import java.util.function.Function
 import java.util.random.RandomGenerator
@@ -11,6 +12,7 @@ import kotlin.time.Duration.Companion.seconds
 import kotlinx.collections.immutable.*
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatIllegalArgumentException
+import org.assertj.core.api.Assertions.assertThatThrownBy
 
 inline fun <reified T : Any> json(value: T) = String(JsonCodec.events(T::class.java).encode(value))
 
@@ -129,6 +131,15 @@ class ValueChecks {
     data class Stock(val pieces: PersistentMap<Sku, Pieces> = persistentMapOf()) {
         val total by lazy { pieces.values.sumOf { it.count.toLong() } }
     }
+    fun aLargePersistentMapIsVerified() {
+        val snapshots = JsonCodec.snapshots(Stock::class.java)
+        val pieces = (9_000 downTo 1).associate { Sku("s$it") to Pieces(it) }
+        for (state in listOf(Stock(pieces.toPersistentMap()), Stock(pieces.toPersistentHashMap()))) {
+            snapshots.verify(state, snapshots.encode(state))
+            assertThat(snapshots.decode(snapshots.encode(state))).isEqualTo(state)
+        }
+    }
+
     sealed interface Command {
         data class Put(val sku: Sku, val pieces: Pieces = Pieces(1), val tags: PersistentList<String>) : Command
         @JvmInline value class Drop(val sku: Sku) : Command
@@ -147,7 +158,7 @@ class ValueChecks {
     }
 
     private fun check(shop: () -> Shop) =
-        MachineCheck.of<Stock, Command, Command, Long>(io.ringfence.testkit.EventSourcedSource(shop))
+        MachineCheck.of<Stock, Command, Command, Long>(EventSourcedSource(shop))
             .commands(Function { random: RandomGenerator ->
                 val sku = Sku("s" + random.nextInt(5))
                 val put = Command.Put(sku, Pieces(random.nextInt(3)), persistentListOf("a"))
@@ -166,6 +177,6 @@ class ValueChecks {
                 override fun decode(bytes: ByteArray) = json.decode(bytes)
             }
         } }
-        org.assertj.core.api.Assertions.assertThatThrownBy { check(lossy).run() }.hasMessageContaining("pieces")
+        assertThatThrownBy { check(lossy).run() }.hasMessageContaining("Put.pieces is written as")
     }
 }

@@ -77,8 +77,9 @@ public record TypeShape(String text, SortedMap<String, String> defaults) {
         TypeComparison comparison = TypeComparison.of(this, active);
         SortedMap<String, String> kept = new TreeMap<>();
         for (Map.Entry<String, String> each : defaults.entrySet()) {
-            if (active.isEmpty() && each.getValue().startsWith(PRESET))
+            if (active.isEmpty() && each.getValue().startsWith(PRESET)) {
                 kept.put(each.getKey(), each.getValue());
+            }
         }
         for (TypeComparison.Gap gap : comparison.gaps()) {
             String value = defaults.get(gap.name());

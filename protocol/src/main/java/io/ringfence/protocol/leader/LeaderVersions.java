@@ -194,8 +194,9 @@ final class LeaderVersions {
     /** A status message that lists the members that block the first version. */
     static String missingVersions(LeaderStep step) {
         List<String> silent = members(step, p -> p.version() == 0);
-        if (silent.isEmpty())
+        if (silent.isEmpty()) {
             return "the first version is not active yet: " + LeaderTypes.remedy(step);
+        }
         return "an event-sourced state machine needs all members on a release that supports"
                 + " it, and a response from each; missing: "
                 + String.join(", ", silent);

@@ -195,6 +195,17 @@ class LeaderActivationTest {
     }
 
     @Test
+    void aPartitionTakesTheDefaultsThatItsGroupHasStored() {
+        TypeShape stored = new TypeShape(B.shape().text(), new TreeMap<>(Map.of("A.limit", "5")));
+        Program group = new Program(false, B.version(), B.format(), stored, false);
+        startPartition(A);
+
+        leader.restarted(B, R1, R2, R3).on(activated(group));
+
+        assertActive(group);
+    }
+
+    @Test
     void aNodeThatHasNotLearntOfAnActivationDoesNotUndoIt() {
         startPartition(B);
         long last = leader.lastIndex();

@@ -111,8 +111,9 @@ public final class JsonType<T> {
 
     /** Whether a value can contain a Kotlin class. */
     boolean hasKotlin() {
-        if (ofKotlin == null)
+        if (ofKotlin == null) {
             ofKotlin = !ShapeWalk.kotlinFieldsOf(in(DataFormat.CURRENT)).isEmpty();
+        }
         return ofKotlin;
     }
 

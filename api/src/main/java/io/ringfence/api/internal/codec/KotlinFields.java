@@ -49,11 +49,13 @@ record KotlinFields(JsonMappers mappers, JsonForm form, MissingFields missing) {
 
     /** Whether {@link KotlinInstances} creates the class. An annotation may say otherwise. */
     static boolean isCreated(BeanDescription type) {
-        if (KotlinClass.of(type.getBeanClass()).primary() == null && !Instances.isBlank(type))
+        if (KotlinClass.of(type.getBeanClass()).primary() == null && !Instances.isBlank(type)) {
             return false;
+        }
         var info = type.getClassInfo();
-        if (info.hasAnnotation(JsonDeserialize.class) || type.getObjectIdInfo() != null)
+        if (info.hasAnnotation(JsonDeserialize.class) || type.getObjectIdInfo() != null) {
             return false;
+        }
         for (BeanPropertyDefinition each : type.findProperties()) {
             if (each.hasConstructorParameter() && !type.isRecordType()) return false;
             if (each.hasField()

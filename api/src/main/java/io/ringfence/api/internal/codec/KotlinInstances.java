@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.impl.PropertyValueBuffer;
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.values.Fields;
 import io.ringfence.api.internal.values.KotlinClass;
 import io.ringfence.api.internal.values.KotlinClass.Property;
@@ -122,7 +121,7 @@ final class KotlinInstances extends ValueInstantiator.Delegating {
             throw failure(
                     context,
                     " rejects its values ("
-                            + FailureText.withClass(e.getCause())
+                            + e.getCause()
                             + "). If they are stored, move the check from init to where commands"
                             + " are decided",
                     e.getCause());

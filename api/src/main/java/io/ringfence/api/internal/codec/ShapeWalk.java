@@ -70,9 +70,17 @@ final class ShapeWalk {
     private int depth;
 
     static Collection<KotlinField> kotlinFieldsOf(JsonType<?> root) {
+        if (!seesKotlin(root.type())) return List.of();
         ShapeWalk walk = new ShapeWalk();
         walk.add(TypeGraph.ROOT, root);
         return walk.kotlin.values();
+    }
+
+    /** Spares the clients of an application without Kotlin the walk. */
+    private static boolean seesKotlin(JavaType type) {
+        ClassLoader loader = type.getRawClass().getClassLoader();
+        return (loader != null && loader.getResource("kotlin/Metadata.class") != null)
+                || type.getBindings().getTypeParameters().stream().anyMatch(ShapeWalk::seesKotlin);
     }
 
     /** By their names in the graph, such as {@code Order.note}. */
@@ -146,8 +154,9 @@ final class ShapeWalk {
     /** The kind's name in the JSON, or {@code property=name} unless the name wraps the value. */
     private static String label(TypeSerializer naming, Class<?> kind) {
         TypeIdResolver ids = naming == null ? null : naming.getTypeIdResolver();
-        if (ids == null || ids.getMechanism() == JsonTypeInfo.Id.CUSTOM)
+        if (ids == null || ids.getMechanism() == JsonTypeInfo.Id.CUSTOM) {
             return kind.getSimpleName();
+        }
         String id = ids.idFromValueAndType(null, kind);
         if (naming.getTypeInclusion() == JsonTypeInfo.As.WRAPPER_OBJECT) return id;
         return Objects.toString(naming.getPropertyName(), "") + "=" + id;
@@ -208,8 +217,9 @@ final class ShapeWalk {
             kotlin.put(
                     name + "." + field.getName(),
                     new KotlinField(root, owner, property, field.getType()));
-            if (property.nonNull() && !field.getType().isPrimitive())
+            if (property.nonNull() && !field.getType().isPrimitive()) {
                 types.get(name).nonNull().add(field.getName());
+            }
         }
     }
 

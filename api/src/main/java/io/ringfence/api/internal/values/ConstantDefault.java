@@ -75,10 +75,11 @@ final class ConstantDefault {
             end = test + 1 + code.getShort(test + 2);
             code.position(test + 4);
         }
-        while (code.position() < end) step(Byte.toUnsignedInt(code.get()));
+        while (code.position() < end) step(next());
         return stored;
     }
 
+    /** Constants, local variables, arrays, and then fields and calls. */
     private void step(int op) throws Throwable {
         if (op == 1) stack.add(null);
         else if (op >= 2 && op <= 8) stack.add(op - 3);
@@ -87,11 +88,9 @@ final class ConstantDefault {
         else if (op == 14 || op == 15) stack.add(op - 14d);
         else if (op == 16) stack.add((int) code.get());
         else if (op == 17) stack.add((int) code.getShort());
-        else if (op >= 18 && op <= 20)
-            stack.add(constant(op == 18 ? code.get() & 0xff : code.getChar()));
-        else if (op >= 21 && op <= 45)
-            stack.add(local(op <= 25 ? code.get() & 0xff : (op - 26) % 4));
-        else if (op >= 54 && op <= 78) store(op <= 58 ? code.get() & 0xff : (op - 59) % 4);
+        else if (op >= 18 && op <= 20) stack.add(constant(op == 18 ? next() : code.getChar()));
+        else if (op >= 21 && op <= 45) stack.add(local(op <= 25 ? next() : (op - 26) % 4));
+        else if (op >= 54 && op <= 78) store(op <= 58 ? next() : (op - 59) % 4);
         else if (op == 83) setElement(pop(), (int) pop(), pop());
         else if (op == 87) pop();
         else if (op == 89) stack.add(stack.get(stack.size() - 1));
@@ -100,6 +99,10 @@ final class ConstantDefault {
         else if (op == 189) stack.add(Array.newInstance(type(code.getChar()), (int) pop()));
         else if (op == 192) code.getChar(); // checkcast
         else if (op != 0) throw new IllegalArgumentException("not constant: instruction " + op);
+    }
+
+    private int next() {
+        return Byte.toUnsignedInt(code.get());
     }
 
     private Object pop() {
@@ -125,8 +128,9 @@ final class ConstantDefault {
         Class<?> type = type(member[0]);
         int[] nameAndType = (int[]) pool[member[1]];
         String name = (String) pool[nameAndType[0]];
-        if (VARYING.matcher(name).matches())
+        if (VARYING.matcher(name).matches()) {
             throw new IllegalArgumentException("not constant: " + name);
+        }
         MethodType signature =
                 MethodType.fromMethodDescriptorString(
                         (op == 178 ? "()" : "") + pool[nameAndType[1]], owner.getClassLoader());
