@@ -26,7 +26,8 @@ class ChangeTableTest {
             List.of(
                     ChangeTable.row(Change.KIND_REMOVED, Place.EVENT),
                     ChangeTable.row(Change.CONSTANT_REMOVED, Place.EVENT),
-                    ChangeTable.row(Change.FIELD_REMOVED, Place.EVENT));
+                    ChangeTable.row(Change.FIELD_REMOVED, Place.EVENT),
+                    ChangeTable.row(Change.FIELD_REMOVED, Place.STATE));
 
     @TempDir static Path classes;
     private static TableReleases releases;
@@ -92,7 +93,7 @@ class ChangeTableTest {
 
     @ParameterizedTest
     @MethodSource("removed")
-    void aRetiredNamePassesAlthoughRecordedEventsHaveIt(Row row) {
+    void aRetiredNamePassesAlthoughTheHistoryHasIt(Row row) {
         check("before", row, Action.USE);
         assertThat(history.resolve("Shop-events.jsonl")).content().contains(row.field());
         assertThat(check("retired", row, Action.USE)).isEmpty();
