@@ -5,7 +5,9 @@ import com.fasterxml.jackson.annotation.JsonProperty
 import io.ringfence.api.*
 import io.ringfence.api.internal.MachineFormats
 import io.ringfence.api.internal.TypeCheck
+import io.ringfence.api.internal.codec.JsonCommands
 import io.ringfence.api.internal.codec.ReleaseTypes
+import io.ringfence.protocol.Payload
 import io.ringfence.protocol.types.TypeShape
 import java.math.BigDecimal
 import java.time.LocalDate
@@ -145,6 +147,26 @@ class ReleaseChecks {
         assertThat(String(whole)).isEqualTo("""{"id":"a","ok":false} """)
         assertThat(client.decodeReply(before).ok).isFalse()
         assertThat(client.decodeReply(whole)).isEqualTo(LaterReply(false, "a", 5))
+    }
+
+    class Replying<R : Any>(private val type: Class<R>) : StateMachine<String, Id, R> {
+        override fun empty() = ""
+        override fun apply(state: String, context: Context, command: Id) = Applied<String, R>(state, null)
+        override fun codec() = JsonCodec.of(Id::class.java, type)
+        override fun snapshots(): SnapshotCodec<String> = JsonCodec.snapshots(String::class.java)
+    }
+
+    /** Replicas compare the digests of their sessions. */
+    fun aRememberedReplyHasTheSameBytesInTheNextRelease() {
+        val stored = ReleaseTypes.of(Replying(Reply::class.java)).shape()
+        fun <R : Any> node(type: Class<R>): JsonCommands<Id, R> {
+            val missing = ReleaseTypes.of(Replying(type)).missingFields(stored)
+            return MachineFormats.json(MachineFormats.with({ missing }, Replying(type)).codec()).`in`(4)
+        }
+        val later = node(LaterReply::class.java)
+        val bytes = node(Reply::class.java).remembered(Reply(false, "a"), 1)
+        assertThat(later.remembered(LaterReply(false, "a"), 1)).isEqualTo(bytes)
+        assertThat(later.forClient(Payload.wrap(bytes)).utf8()).isEqualTo("""{"id":"a","left":5,"ok":false} """)
     }
 
     class NoConstructor(size: Int) { val half = size / 2; val text by lazy { "$half" } }

@@ -31,7 +31,8 @@ public final class MachineFormats {
         Codec<C, R> codec =
                 json == null
                         ? machine.codec()
-                        : new JsonCommands<>(json.command().with(stored), json.reply());
+                        : new JsonCommands<>(
+                                json.command().with(stored), json.reply().with(stored));
         SnapshotCodec<S> snapshots = DataFormat.with(stored, machine.snapshots());
         return machine instanceof EventSourcedMachine<S, C, ?, R> sourced
                 ? sourced.with(stored, codec, snapshots)

@@ -6,6 +6,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.protocol.EntryId;
@@ -44,7 +45,11 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
             return new Kept(what, failed(FailureText.of(thrown)));
         }
         try {
-            byte[] encoded = requireNonNull(codec.encodeReply(reply.result(), version), NULL_BYTES);
+            byte[] encoded =
+                    codec instanceof JsonCommands<C, R> json
+                            ? json.remembered(reply.result(), version)
+                            : requireNonNull(
+                                    codec.encodeReply(reply.result(), version), NULL_BYTES);
             Remembered what = new Remembered.Kept(reply.entry(), Payload.wrap(encoded));
             return new Kept(what, outcome(what));
         } catch (Throwable e) {
@@ -58,7 +63,13 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
     }
 
     Outcome<Payload> outcome(Remembered what) {
-        if (what instanceof Remembered.Kept r) return done(r.reply(), r.at());
+        if (what instanceof Remembered.Kept r) {
+            return done(
+                    codec instanceof JsonCommands<C, R> json
+                            ? json.forClient(r.reply())
+                            : r.reply(),
+                    r.at());
+        }
         if (what instanceof Remembered.Failed r) return failed(r.message());
         if (what instanceof Remembered.Lost r) {
             return new Outcome.Unknown<>(FailureText.truncate(r.why()));

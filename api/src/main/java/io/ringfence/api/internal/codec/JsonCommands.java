@@ -1,6 +1,7 @@
 package io.ringfence.api.internal.codec;
 
 import io.ringfence.api.Codec;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.types.TypeShape;
 import java.util.Arrays;
 
@@ -58,17 +59,39 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply, boolean
 
     @Override
     public byte[] encodeReply(R value, int version) {
-        if (!wholeReplies || !reply.hasKotlin()) return written(reply.forVersion(version), value);
+        if (!wholeReplies || !reply.hasKotlin()) return remembered(value, version);
         byte[] json = written(reply.as(MissingFields.Use.WHOLE_REPLY), value);
         byte[] marked = Arrays.copyOf(json, json.length + 1);
         marked[json.length] = WHOLE;
         return marked;
     }
 
+    /** What a session remembers. Its bytes must not depend on the fields that a release adds. */
+    public byte[] remembered(R value, int version) {
+        return written(reply.forVersion(version), value);
+    }
+
+    /** A remembered reply for a client, which does not know the group's defaults. */
+    public Payload forClient(Payload remembered) {
+        if (!wholeReplies || !reply.hasKotlin()) return remembered;
+        byte[] bytes = remembered.toByteArray();
+        if (bytes.length == 0 || isWhole(bytes)) return remembered;
+        try {
+            return Payload.wrap(encodeReply(decodeReply(bytes)));
+        } catch (IllegalArgumentException e) {
+            // It has a retired kind, which the client's release may still know.
+            return remembered;
+        }
+    }
+
+    private static boolean isWhole(byte[] bytes) {
+        return bytes.length > 0 && bytes[bytes.length - 1] == WHOLE;
+    }
+
     @Override
     public R decodeReply(byte[] bytes) {
-        boolean whole = bytes.length > 0 && bytes[bytes.length - 1] == WHOLE;
-        return (whole ? reply.as(MissingFields.Use.WHOLE_REPLY) : reply).readKnownFields(bytes);
+        return (isWhole(bytes) ? reply.as(MissingFields.Use.WHOLE_REPLY) : reply)
+                .readKnownFields(bytes);
     }
 
     /** In the first data format, replicas of earlier builds remember replies without a check. */

@@ -148,7 +148,8 @@ public final class ReleaseTypes {
                     + retire.replace("contains it", "has a null in it");
         }
         if (gap.read().isPresent()) {
-            return "%s was changed from %s to %s: keep its type, and add the new type under another name%s"
+            return ("%s was changed from %s to %s: keep its type, and add the new type under"
+                            + " another name%s")
                     .formatted(gap.subject(), gap.written(), gap.read().get(), retire);
         }
         String keep =

@@ -26,7 +26,8 @@ final class ConstantDefault {
     /** Methods and fields that may give the same result twice, and another on the next node. */
     private static final Pattern VARYING =
             Pattern.compile(
-                    "now|today.*|current.*|nanoTime|next[A-Z].*|random.*|getenv|getProperty|systemDefault|getDefault");
+                    "now|today.*|current.*|nanoTime|next[A-Z].*|random.*"
+                            + "|getenv|getProperty|systemDefault|getDefault");
 
     private final Class<?> owner;
     private final List<Object> stack = new ArrayList<>();
