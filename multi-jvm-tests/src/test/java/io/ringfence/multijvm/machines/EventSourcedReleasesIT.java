@@ -72,8 +72,8 @@ class EventSourcedReleasesIT {
             load.awaitRefusalBy("at most 5");
             cluster.lead("r1");
             load.awaitRefusalBy("at most 3");
-            assertThat(shops.submit("r2", ShopLoad.reserve("named", 1, "Ann")).rejected().detail())
-                    .contains(Shops.AWAITS_UPGRADE, "the field Reserved.customer", "on r3");
+            assertThat(shops.awaitRejection("r2", ShopLoad.reserve("named", 1, "Ann")))
+                    .contains("the field Reserved.customer", "on r3");
 
             cluster.replace("r3", two);
             shops.orderForAnn("r3");

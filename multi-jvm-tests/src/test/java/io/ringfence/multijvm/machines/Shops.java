@@ -11,6 +11,7 @@ import io.ringfence.multijvm.harness.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The requests that the shop's nodes take, and the checks of their states. */
 public record Shops(TestCluster cluster) {
@@ -49,6 +50,22 @@ public record Shops(TestCluster cluster) {
     /** Waits until all replicas have caught up, and returns their common orders. */
     public JsonNode awaitEqual() {
         return awaitEqual("{\"ListOrders\":{}}").at("/Orders/orders");
+    }
+
+    /**
+     * The reason of a command that waits for an upgrade. Its session retries it until the timeout.
+     */
+    String awaitRejection(String replica, String command) {
+        NodeClient client = cluster.node(replica).client().within(Duration.ofSeconds(1));
+        AtomicReference<Answer<JsonNode>> answer = new AtomicReference<>();
+        cluster.await(
+                "the command waits for an upgrade",
+                () -> {
+                    answer.set(post(client, "/submit", command));
+                    assertThat(answer.get().isDone()).isFalse();
+                    return answer.get().toString().contains(AWAITS_UPGRADE);
+                });
+        return answer.get().rejected().detail();
     }
 
     /** Sends an order with the field that is new in the second release, which replies with it. */

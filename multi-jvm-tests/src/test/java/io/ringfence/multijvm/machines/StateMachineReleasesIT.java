@@ -3,7 +3,6 @@ package io.ringfence.multijvm.machines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.TestCluster;
@@ -50,8 +49,8 @@ class StateMachineReleasesIT {
         try (ShopLoad load = ShopLoad.start(cluster, "upgrade", 2)) {
             load.awaitRefusalBy("at most 5");
             shops.submit("r2", ShopLoad.reserve("mixed", 5)).done();
-            Answer<JsonNode> refused = shops.submit("r2", ShopLoad.resize("mixed", 1));
-            assertThat(refused.rejected().detail()).contains(Shops.AWAITS_UPGRADE, "Resize");
+            assertThat(shops.awaitRejection("r2", ShopLoad.resize("mixed", 1))).contains("Resize");
+
             cluster.lead("r2");
             shops.submit("r2", ShopLoad.reserve("later leader", 5)).done();
             cluster.replace("r1", two);

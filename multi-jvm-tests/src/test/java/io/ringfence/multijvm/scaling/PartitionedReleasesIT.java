@@ -89,6 +89,7 @@ class PartitionedReleasesIT {
         assertNoteIsDone("r1");
         replace("r1", first);
         List<Integer> unserved = partitionsOn("r3", "r4");
+        assertThat(unserved).isNotEmpty();
         stop("r3");
         stop("r4");
         int sender = partitionsOn("r1", "r2").get(0);
