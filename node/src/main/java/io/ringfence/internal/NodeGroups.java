@@ -192,7 +192,7 @@ public final class NodeGroups {
         long needed = (long) types.program(false).shape().sizeBytes() + GuestConfig.ENVELOPE_BYTES;
         if (needed <= config.getBytes(GuestConfig.FRAME)) return types;
         throw new IllegalArgumentException(
-                "the description of the types of the group %s needs %d bytes: raise %s on every member"
+                "the types of the group %s need %d bytes in a message: raise %s on every member"
                         .formatted(group.name(), needed, GuestConfig.FRAME));
     }
 

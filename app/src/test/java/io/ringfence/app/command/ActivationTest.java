@@ -27,9 +27,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +55,7 @@ class ActivationTest {
 
     @TempDir private Path root;
     private final Map<String, String> addresses = new TreeMap<>();
-    private final Map<String, ReplicaHost<Count, Integer>> hosts = new TreeMap<>();
+    private final Map<String, ReplicaHost<Count, Integer>> hosts = new ConcurrentHashMap<>();
     private final PrometheusMeterRegistry meters =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Terminal terminal = new Terminal();
@@ -126,7 +132,7 @@ class ActivationTest {
     @Test
     void aReleaseWaitsForAllNodesAndThenForTheOperator() throws Exception {
         NODES.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
-        for (String node : NODES) start(node, FIRST);
+        startAll();
         assertThat(count(hosts.get("r1").partitioned(FIRST)).orElseThrow()).isEqualTo(1);
 
         upgrade("r1");
@@ -178,6 +184,20 @@ class ActivationTest {
                     assertThat(run("inspect", "entries")).as(terminal::err).isZero();
                     assertThat(terminal.out()).contains("version:2:format:4:shape:" + shape);
                 });
+    }
+
+    private void startAll() throws InterruptedException, ExecutionException {
+        List<Future<?>> started = new ArrayList<>();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        for (String node : NODES)
+            started.add(
+                    threads.submit(
+                            () -> {
+                                start(node, FIRST);
+                                return node;
+                            }));
+        threads.shutdown();
+        for (Future<?> each : started) each.get();
     }
 
     private void start(String node, Group<?, Count, Integer> release) throws InterruptedException {

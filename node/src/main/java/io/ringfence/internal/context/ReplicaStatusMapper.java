@@ -107,7 +107,7 @@ public final class ReplicaStatusMapper {
                 s.log().version(),
                 s.log().origin().version(),
                 volatileState.halted(),
-                own.format(),
+                shared.decisions().format(),
                 s.log().format(),
                 own.shape().id(),
                 s.log().shape().id(),
