@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
@@ -157,14 +156,9 @@ final class History<S, C, R> {
         }
         HistorySegment.EntryResult now =
                 line.entry == 0 ? segment.initial() : segment.apply(entry(line.entry, values));
-        // Sessions store replies as bytes, so a field counts even if a constructor fills it.
-        HistorySegment.EntryResult stored = before.withReplyOf(values);
-        Optional<String> inReply = types.filled(ReleaseTypes.REPLIES, stored.reply(), now.reply());
-        if (inReply.isPresent()) before = stored;
-        else if (segment.same(before, now)) return names;
+        if (segment.same(before, now)) return names;
         List<String> details = new ArrayList<>(difference(before, now));
         types.filled(ReleaseTypes.STATE, before.state(), now.state())
-                .or(() -> inReply)
                 .ifPresent(field -> details.add(FILLED.formatted(field)));
         throw new AssertionError(failureMessage(summary(line, before, now), line, details));
     }

@@ -56,17 +56,6 @@ final class HistorySegment<S, C, R> {
             values.put(STATE, state);
             return values;
         }
-
-        /** Empty if there is none. */
-        String reply() {
-            return response.getOrDefault(REPLY, "");
-        }
-
-        /** With the reply as that line has it. */
-        EntryResult withReplyOf(Map<String, String> line) {
-            String reply = line.get(REPLY);
-            return reply == null ? this : new EntryResult(Map.of(REPLY, reply), state);
-        }
     }
 
     /** The result before the first entry. */

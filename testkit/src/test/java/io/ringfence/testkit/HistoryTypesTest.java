@@ -56,11 +56,7 @@ class HistoryTypesTest {
 
     record State(int sum, String note) {}
 
-    record Sum(int sum, String note) {
-        Sum {
-            if (sum == 7) note = "lucky";
-        }
-    }
+    record Sum(int sum, String note) {}
 
     enum Mistake {
         NONE,
@@ -197,10 +193,6 @@ class HistoryTypesTest {
 
     @Test
     void aNewFieldInTheReplyToAnOldCommandIsFound() throws IOException {
-        String[] words = {"results in a different reply", "the field Sum.note is new"};
-        assertFails(Mistake.FILLS_THE_REPLY, words);
-        // Here the constructor fills the field, also in the recorded reply.
-        Files.writeString(entries, ENTRIES.replace(":3}", ":7}"));
-        assertFails(Mistake.NONE, words);
+        assertFails(Mistake.FILLS_THE_REPLY, "results in a different reply");
     }
 }

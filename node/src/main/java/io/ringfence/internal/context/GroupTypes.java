@@ -1,6 +1,7 @@
 package io.ringfence.internal.context;
 
 import com.typesafe.config.Config;
+import io.ringfence.api.Codec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The release that this node runs, and the shape in its replica's log (ADR 0072). Thread-safe. */
@@ -211,6 +213,11 @@ public final class GroupTypes {
     /** What a leader with those readers may commit. */
     public TypeLimits limits(TypeReaders readers) {
         return new TypeLimits(readers, written.gate(readers.shapes()));
+    }
+
+    /** See {@link ReleaseTypes#commonReplies}. */
+    public <R> Optional<Function<R, byte[]>> commonReplies(Codec<?, R> codec, TypeShape active) {
+        return data.commonReplies(codec, active);
     }
 
     /** Why the reply to a query has to wait for the upgrade. */

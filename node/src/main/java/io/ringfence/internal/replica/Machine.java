@@ -35,6 +35,7 @@ import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Sessions;
+import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -85,13 +86,19 @@ public final class Machine<S, C, R> {
         this.replyBytesMax = replyBytesMax;
         this.changes = changes;
         this.state = stateMachine.empty();
-        useFormat(DataFormat.FIRST);
+        useFormat(DataFormat.FIRST, TypeShape.NONE);
     }
 
-    private void useFormat(int format) {
+    private void useFormat(int format, TypeShape shape) {
         this.format = format;
         Codec<C, R> codec = MachineFormats.in(format, stateMachine.codec());
-        replies = new Replies<>(codec, format, replyBytesMax, errors());
+        replies =
+                new Replies<>(
+                        codec,
+                        format,
+                        replyBytesMax,
+                        errors(),
+                        types().commonReplies(codec, shape));
         changes.use(format, codec);
     }
 
@@ -140,7 +147,7 @@ public final class Machine<S, C, R> {
         decisions.applied(
                 snapshot.at(), restored.sessions(), machine.stampMillis - machine.stepsMillis);
         machine.version = snapshot.position().version();
-        machine.useFormat(snapshot.position().format());
+        machine.useFormat(snapshot.position().format(), snapshot.position().shape());
         machine.appliedDigest.resumeFrom(snapshot.chain());
         changes.restartAfter(snapshot.at());
         return machine;
@@ -262,7 +269,7 @@ public final class Machine<S, C, R> {
             checkKnown(c.version(), c.format());
             if (c.reorders()) state = calls.upgrade(stateMachine, state);
             version = c.version();
-            useFormat(c.format());
+            useFormat(c.format(), c.shape());
             return Optional.empty();
         }
         if (entry.content() instanceof Content.Decided c) return Optional.of(decided(entry, c));
@@ -371,7 +378,7 @@ public final class Machine<S, C, R> {
         Replies.Kept kept = replies.toRemember(execution.reply(), version);
         Reply<R> reply = execution.commit();
         sessions = verdict.after().remember(session, kept.what());
-        return new Reply<>(entry.id(), reply.result(), reply.thrown(), Optional.of(kept.first()));
+        return new Reply<>(entry.id(), reply.result(), reply.thrown(), kept.first());
     }
 
     /** The outcome of a duplicate or rejected command; empty if it has to be executed. */

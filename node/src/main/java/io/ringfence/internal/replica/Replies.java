@@ -13,6 +13,8 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.session.Remembered;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Turns the replies and exceptions of a state machine into outcomes for clients, and into what
@@ -20,8 +22,15 @@ import io.ringfence.protocol.session.Remembered;
  *
  * @param codec in the active data format
  * @param bytesMax of one reply
+ * @param common encodes a reply for a session, if the codec would do that differently in another
+ *     release
  */
-record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors errors) {
+record Replies<C, R>(
+        Codec<C, R> codec,
+        int format,
+        int bytesMax,
+        MachineErrors errors,
+        Optional<Function<R, byte[]>> common) {
     private static final String ENCODING = "encoding a reply";
     private static final String NO_BYTES = "applied, but its reply has no bytes: ";
     private static final String NULL_BYTES = "encodeReply returned null";
@@ -30,9 +39,10 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
      * The result of a session's command.
      *
      * @param what must be equal on every replica, because it is part of the compared state
-     * @param first the first response, which may say more about a failure
+     * @param first the first response, which may say more about a failure; empty if the reply has
+     *     to be encoded for it
      */
-    record Kept(Remembered what, Outcome<Payload> first) {}
+    record Kept(Remembered what, Optional<Outcome<Payload>> first) {}
 
     /**
      * @param version the active state machine version
@@ -42,23 +52,27 @@ record Replies<C, R>(Codec<C, R> codec, int format, int bytesMax, MachineErrors 
         if (reply.thrown().isPresent()) {
             Throwable thrown = reply.thrown().get();
             Remembered what = new Remembered.Failed(ExceptionText.forSession(thrown, format));
-            return new Kept(what, failed(FailureText.of(thrown)));
+            return new Kept(what, Optional.of(failed(FailureText.of(thrown))));
         }
         try {
+            if (common.isPresent()) {
+                Payload bytes = Payload.wrap(common.get().apply(reply.result()));
+                return new Kept(new Remembered.Kept(reply.entry(), bytes), Optional.empty());
+            }
             byte[] encoded =
                     codec instanceof JsonCommands<C, R> json
                             ? json.remembered(reply.result(), version)
                             : requireNonNull(
                                     codec.encodeReply(reply.result(), version), NULL_BYTES);
             Remembered what = new Remembered.Kept(reply.entry(), Payload.wrap(encoded));
-            return new Kept(what, outcome(what));
+            return new Kept(what, Optional.of(outcome(what)));
         } catch (Throwable e) {
             Outcome<Payload> first = withoutBytes(e);
             if (CannotApply.dependsOnJvm(e)) throw CannotApply.ofJvm(ENCODING, e);
             // A codec's message may show a value in an order that differs between JVMs.
             boolean asReleased = format == DataFormat.FIRST && e instanceof RuntimeException;
             String why = asReleased ? ExceptionText.deterministic(e) : e.getClass().getName();
-            return new Kept(new Remembered.Lost(NO_BYTES + why), first);
+            return new Kept(new Remembered.Lost(NO_BYTES + why), Optional.of(first));
         }
     }
 

@@ -198,6 +198,15 @@ public final class JsonType<T> {
         }
     }
 
+    /** As a release would write the value that lacks those fields. */
+    byte[] writeWithout(T value, Set<OmittedFields.Name> fields) {
+        try {
+            return writer().bytes(value, fields);
+        } catch (JsonProcessingException e) {
+            throw failure(e);
+        }
+    }
+
     /** As a stream, in the current data format. The observer may be null. */
     void write(T value, OutputStream out, ContainerWriter.Observer observer) {
         try {

@@ -25,6 +25,9 @@ import java.util.function.Predicate;
  * reads the value. A field is left out only if a missing field is read as that same value.
  */
 final class OmittedFields {
+    /** A field by its name in the JSON. A writer's attribute may name those to leave out. */
+    record Name(Class<?> owner, String field) {}
+
     private OmittedFields() {}
 
     static List<BeanPropertyWriter> of(
@@ -130,6 +133,10 @@ final class OmittedFields {
         @Override
         public void serializeAsField(Object owner, JsonGenerator out, SerializerProvider provider)
                 throws Exception {
+            if (provider.getAttribute(Name.class) instanceof Set<?> unknown
+                    && unknown.contains(new Name(owner.getClass(), getName()))) {
+                return;
+            }
             if (!omitted.test(get(owner))) super.serializeAsField(owner, out, provider);
         }
     }

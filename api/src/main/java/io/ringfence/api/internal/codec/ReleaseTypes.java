@@ -1,5 +1,6 @@
 package io.ringfence.api.internal.codec;
 
+import io.ringfence.api.Codec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
@@ -12,9 +13,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The types of this release, and how they differ from those of another (ADR 0072). Thread-safe. */
@@ -166,6 +170,25 @@ public final class ReleaseTypes {
                 .map(TypeGate::describe)
                 .distinct()
                 .toList();
+    }
+
+    /**
+     * Encodes a reply as every release does that reads the active shape, so without the fields that
+     * this release adds. Empty if the codec does that itself.
+     */
+    public <R> Optional<Function<R, byte[]>> commonReplies(Codec<?, R> codec, TypeShape active) {
+        if (active.isEmpty() || !(codec instanceof JsonCommands<?, R> json))
+            return Optional.empty();
+        Set<OmittedFields.Name> added =
+                TypeComparison.of(shape, active).gaps().stream()
+                        .filter(TypeGate::isIgnored)
+                        .map(
+                                gap ->
+                                        new OmittedFields.Name(
+                                                walk.classOfRecord(gap.owner()), gap.member()))
+                        .collect(Collectors.toSet());
+        if (added.isEmpty() && !json.reply().hasKotlin()) return Optional.empty();
+        return Optional.of(reply -> json.reply().writeWithout(reply, added));
     }
 
     /** Finds the values of this release that one of those shapes cannot read. */

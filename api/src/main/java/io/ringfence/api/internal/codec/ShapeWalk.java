@@ -65,6 +65,7 @@ final class ShapeWalk {
     private final Map<String, Parts> parts = new HashMap<>();
     private final Map<Known, String> names = new HashMap<>();
     private final Map<String, KotlinField> kotlin = new TreeMap<>();
+    private final Map<String, Class<?>> records = new HashMap<>();
     private JsonType<?> root;
     private JsonMapper mapper;
     private int depth;
@@ -97,6 +98,10 @@ final class ShapeWalk {
 
     TypeGraph graph() {
         return new TypeGraph(types);
+    }
+
+    Class<?> classOfRecord(String name) {
+        return records.get(name);
     }
 
     /** Null for a plain value. */
@@ -202,6 +207,7 @@ final class ShapeWalk {
                             ? TypeGraph.CUSTOM
                             : nameOf(field.getType(), name + "." + field.getName()));
         }
+        records.put(name, type.getRawClass());
         addKotlinFields(type, name, fields);
         return name;
     }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Set;
 
 /**
  * Writes values as their declared type. Jackson's own writer forgets the parameters of a generic
@@ -28,6 +29,11 @@ final class TypedWriter {
 
     byte[] bytes(Object value) throws JsonProcessingException {
         return writer.writeValueAsBytes(root(value));
+    }
+
+    byte[] bytes(Object value, Set<OmittedFields.Name> without) throws JsonProcessingException {
+        return writer.withAttribute(OmittedFields.Name.class, without)
+                .writeValueAsBytes(root(value));
     }
 
     String text(Object value) throws JsonProcessingException {
