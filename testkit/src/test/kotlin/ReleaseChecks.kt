@@ -8,7 +8,7 @@ import io.ringfence.api.internal.TypeCheck
 import io.ringfence.api.internal.codec.JsonCommands
 import io.ringfence.api.internal.codec.ReleaseTypes
 import io.ringfence.protocol.Payload
-import io.ringfence.protocol.types.TypeShape
+import io.ringfence.protocol.TypeShape
 import java.math.BigDecimal
 import java.time.LocalDate
 import java.util.UUID

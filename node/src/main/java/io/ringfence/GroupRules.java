@@ -1,6 +1,6 @@
 package io.ringfence;
 
-import io.ringfence.protocol.types.TypeShape;
+import io.ringfence.protocol.TypeShape;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.ringfence.protocol;
 
-import io.ringfence.protocol.types.TypeShape;
-
 /**
  * The role and the capabilities of a replica's process, which the replica reports to the leader.
  *

@@ -1,7 +1,5 @@
 package io.ringfence.protocol;
 
-import io.ringfence.protocol.types.TypeShape;
-
 /** Three releases of one version, each with one more field than the one before. */
 public final class Releases {
     public static final Program A = withFields("a");

@@ -7,10 +7,10 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeComparison.Gap;
 import io.ringfence.protocol.types.TypeGraph;
-import io.ringfence.protocol.types.TypeShape;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ final class HistoryTypes {
                         : machine;
         this.file = folder.types(named.getClass());
         this.mayWrite = folder.mayWrite();
-        this.release = ReleaseTypes.of(machine);
+        this.release = MachineFormats.types(machine);
         this.stored = read();
         this.added = TypeComparison.of(release.shape(), stored).gaps();
     }
@@ -125,7 +125,7 @@ final class HistoryTypes {
                             + ". What uses that waits until all nodes run this release");
         }
         if (mayWrite) {
-            HistoryFile.write(file, lines(release.shape().activatedAfter(stored)));
+            HistoryFile.write(file, lines(TypeComparison.activated(release.shape(), stored)));
         } else {
             System.err.println(
                     "MachineCheck: "

@@ -1,13 +1,15 @@
 package io.ringfence.api.internal;
 
 import io.ringfence.api.Codec;
+import io.ringfence.api.EventCodec;
 import io.ringfence.api.JsonCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.api.internal.codec.MissingFields;
-import io.ringfence.protocol.types.TypeShape;
+import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.protocol.TypeShape;
 import java.util.function.Supplier;
 
 /** Finds out which data formats the codecs of a state machine have: see {@link DataFormat}. */
@@ -39,13 +41,22 @@ public final class MachineFormats {
                 : new WithCodecs<>(machine, codec, snapshots);
     }
 
+    public static ReleaseTypes types(StateMachine<?, ?, ?> machine) {
+        EventCodec<?> events =
+                machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                        ? sourced.events()
+                        : null;
+        return ReleaseTypes.of(
+                machine.snapshots(), events, json(machine.codec()), machine.retired());
+    }
+
     /** False for a user's own codec. */
     public static boolean isJson(Codec<?, ?> codec) {
         return json(codec) != null;
     }
 
     /** Null for a user's own codec. */
-    public static <C, R> JsonCommands<C, R> json(Codec<C, R> codec) {
+    static <C, R> JsonCommands<C, R> json(Codec<C, R> codec) {
         if (codec instanceof JsonCodec<C, R> plain) {
             return JsonCommands.of(plain.commands(), plain.replies());
         }

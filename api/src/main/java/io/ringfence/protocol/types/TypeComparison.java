@@ -1,5 +1,6 @@
 package io.ringfence.protocol.types;
 
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.types.TypeGraph.Form;
 import io.ringfence.protocol.types.TypeGraph.Type;
 import java.util.ArrayList;
@@ -91,6 +92,31 @@ public final class TypeComparison {
             }
         }
         return all;
+    }
+
+    /**
+     * A release's shape as the log records it after that active one. A field keeps the meaning that
+     * its absence had when the field was added.
+     */
+    public static TypeShape activated(TypeShape release, TypeShape active) {
+        if (release.hasTypesOf(active)) return active;
+        TypeComparison comparison = of(release, active);
+        SortedMap<String, String> kept = new TreeMap<>();
+        for (Map.Entry<String, String> each : release.defaults().entrySet()) {
+            if (active.isEmpty() && each.getValue().startsWith(TypeShape.PRESET)) {
+                kept.put(each.getKey(), each.getValue());
+            }
+        }
+        for (Gap gap : comparison.gaps()) {
+            String value = release.defaults().get(gap.name());
+            if (value == null || gap.read().isPresent()) continue;
+            kept.put(gap.name(), value.startsWith(TypeShape.PRESET) ? value.substring(1) : value);
+        }
+        for (Map.Entry<String, String> same : comparison.counterparts().entrySet()) {
+            String value = active.defaults().get(same.getValue());
+            if (value != null) kept.put(same.getKey(), value);
+        }
+        return new TypeShape(release.text(), kept);
     }
 
     /** A type that several roles share has its gaps in each of them. */

@@ -1,5 +1,6 @@
 package io.ringfence.protocol.types;
 
+import io.ringfence.protocol.TypeShape;
 import java.util.List;
 
 /**

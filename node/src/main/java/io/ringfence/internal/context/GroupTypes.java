@@ -11,9 +11,9 @@ import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.protocol.Program;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.types.TypeReaders;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +75,7 @@ public final class GroupTypes {
     }
 
     public static GroupTypes of(StateMachine<?, ?, ?> machine, boolean manual) {
-        ReleaseTypes types = ReleaseTypes.of(machine);
+        ReleaseTypes types = MachineFormats.types(machine);
         Program program =
                 new Program(
                         false, machine.version(), MachineFormats.HIGHEST, types.shape(), manual);
@@ -156,7 +156,7 @@ public final class GroupTypes {
         missing = shape.isEmpty() ? MissingFields.UNSHAPED : after;
         if (bound == null) return false;
         // Which fields the JSON leaves out depends on the defaults.
-        written = ReleaseTypes.of(bound);
+        written = MachineFormats.types(bound);
         stored = new Stored(stored.shape(), written.gate(List.of(stored.shape())));
         return !before.equals(after);
     }

@@ -9,16 +9,16 @@ import io.ringfence.api.JsonCodec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -72,7 +72,7 @@ class RememberedRepliesTest {
                         1_000,
                         new ChangeHistory<>(release.codec(), 1_000, () -> 0),
                         LeaderDecisions.of("g", release, GroupEffects.none()));
-        TypeShape shape = ReleaseTypes.of(active).shape();
+        TypeShape shape = MachineFormats.types(active).shape();
         machine.apply(entry(1, new Content.VersionRaised(1, TypeShape.FORMAT, false, shape)));
         machine.apply(
                 entry(2, new Content.OpenSession(new SessionLimits(100, 1, 10, 1_000), false)));

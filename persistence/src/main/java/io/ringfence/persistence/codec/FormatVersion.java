@@ -1,6 +1,7 @@
 package io.ringfence.persistence.codec;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
@@ -8,7 +9,6 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package io.ringfence.persistence.codec;
 
 import io.ringfence.persistence.proto.Proto;
-import io.ringfence.protocol.types.TypeShape;
+import io.ringfence.protocol.TypeShape;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

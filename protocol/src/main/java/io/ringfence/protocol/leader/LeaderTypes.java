@@ -2,12 +2,12 @@ package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeReaders;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.ArrayList;
 import java.util.List;
 

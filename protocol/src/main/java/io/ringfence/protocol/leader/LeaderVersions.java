@@ -6,12 +6,13 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.replica.SafetyRules;
-import io.ringfence.protocol.types.TypeShape;
+import io.ringfence.protocol.types.TypeComparison;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,7 @@ final class LeaderVersions {
                         version,
                         format,
                         reorders,
-                        taken ? shape : shape.activatedAfter(log.shape())));
+                        taken ? shape : TypeComparison.activated(shape, log.shape())));
     }
 
     /** What all members support. */

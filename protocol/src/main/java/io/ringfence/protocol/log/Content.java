@@ -8,9 +8,9 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Metadata;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 

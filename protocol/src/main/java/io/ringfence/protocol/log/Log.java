@@ -8,7 +8,7 @@ import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
-import io.ringfence.protocol.types.TypeShape;
+import io.ringfence.protocol.TypeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.SteadyTime;
-import io.ringfence.protocol.types.TypeShape;
+import io.ringfence.protocol.TypeShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
-import io.ringfence.protocol.types.TypeShape;
+import io.ringfence.protocol.TypeShape;
 import java.util.Optional;
 
 /**

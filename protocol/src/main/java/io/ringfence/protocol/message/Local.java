@@ -8,10 +8,10 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 

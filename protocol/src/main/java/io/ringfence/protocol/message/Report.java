@@ -1,9 +1,9 @@
 package io.ringfence.protocol.message;
 
 import io.ringfence.protocol.Fingerprint;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 

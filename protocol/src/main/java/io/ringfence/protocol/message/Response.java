@@ -15,11 +15,11 @@ import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.LogSlice;
 import io.ringfence.protocol.log.Snapshot;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 

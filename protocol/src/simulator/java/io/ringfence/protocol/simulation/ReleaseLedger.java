@@ -1,11 +1,11 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -10,7 +11,6 @@ import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.EffectsLimits;
 import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeReaders;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.ringfence.protocol.replica;
 
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.types.TypeShape;
 
 /** Mutants that each disable one of the rules of a rollout. */
 final class ReleaseMutants {

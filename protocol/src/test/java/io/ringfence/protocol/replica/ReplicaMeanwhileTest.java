@@ -9,10 +9,10 @@ import static io.ringfence.protocol.replica.ReplicaScene.takingAndFollowing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Releases;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.Message;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;

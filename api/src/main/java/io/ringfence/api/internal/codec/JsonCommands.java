@@ -2,7 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import io.ringfence.api.Codec;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.types.TypeShape;
+import io.ringfence.protocol.TypeShape;
 import java.util.Arrays;
 
 /**

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import io.ringfence.api.internal.values.Fields;
 import io.ringfence.api.internal.values.KotlinClass;
-import io.ringfence.protocol.types.TypeShape;
+import io.ringfence.protocol.TypeShape;
 import java.util.List;
 import java.util.Optional;
 

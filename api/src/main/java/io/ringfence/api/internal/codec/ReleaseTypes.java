@@ -1,14 +1,12 @@
 package io.ringfence.api.internal.codec;
 
 import io.ringfence.api.Codec;
+import io.ringfence.api.EventCodec;
 import io.ringfence.api.SnapshotCodec;
-import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeComparison.Gap;
 import io.ringfence.protocol.types.TypeGraph.Form;
-import io.ringfence.protocol.types.TypeShape;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -51,23 +49,24 @@ public final class ReleaseTypes {
         this.shape = new TypeShape(walk.graph().text(), defaults);
     }
 
-    public static ReleaseTypes of(StateMachine<?, ?, ?> machine) {
+    /** {@code events} and {@code commands} may be null. */
+    public static ReleaseTypes of(
+            SnapshotCodec<?> state,
+            EventCodec<?> events,
+            JsonCommands<?, ?> commands,
+            Set<String> retired) {
         ShapeWalk walk = new ShapeWalk();
-        SnapshotCodec<?> snapshots = machine.snapshots();
-        if (snapshots instanceof MappedSnapshots<?, ?> mapped) snapshots = mapped.codec();
+        SnapshotCodec<?> snapshots =
+                state instanceof MappedSnapshots<?, ?> mapped ? mapped.codec() : state;
         if (snapshots instanceof JsonSnapshots<?> json) walk.add(STATE, json.state());
-        if (machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
-                && sourced.events() instanceof JsonEvents<?> json) {
-            walk.add(EVENTS, json.event());
-        }
-        JsonCommands<?, ?> commands = MachineFormats.json(machine.codec());
+        if (events instanceof JsonEvents<?> json) walk.add(EVENTS, json.event());
         if (commands != null) {
             walk.add(COMMANDS, commands.command());
             walk.add(REPLIES, commands.reply());
         }
         return new ReleaseTypes(
                 walk,
-                machine.retired(),
+                retired,
                 commands == null ? List.of() : ShapeWalk.kotlinFieldsOf(commands.command()));
     }
 
@@ -78,7 +77,7 @@ public final class ReleaseTypes {
     /** What a missing field means to this release, in a group whose newest shape is that one. */
     public MissingFields missingFields(TypeShape stored) {
         Map<MissingFields.Place, String> defaults = new HashMap<>();
-        shape.activatedAfter(stored)
+        TypeComparison.activated(shape, stored)
                 .defaults()
                 .forEach(
                         (name, json) -> {
@@ -187,7 +186,7 @@ public final class ReleaseTypes {
                                         new OmittedFields.Name(
                                                 walk.classOfRecord(gap.owner()), gap.member()))
                         .collect(Collectors.toSet());
-        if (added.isEmpty() && !json.reply().hasKotlin()) return Optional.empty();
+        if (added.isEmpty()) return Optional.empty();
         return Optional.of(reply -> json.reply().writeWithout(reply, added));
     }
 

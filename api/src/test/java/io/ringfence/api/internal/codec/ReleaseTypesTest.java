@@ -21,13 +21,14 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.HashTrieMap;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.Samples.Box;
 import io.ringfence.api.internal.codec.Samples.Cancellation;
 import io.ringfence.api.internal.codec.Samples.Either;
 import io.ringfence.api.internal.codec.Samples.Operator;
 import io.ringfence.api.internal.codec.Samples.Pair;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.types.TypeGraph;
-import io.ringfence.protocol.types.TypeShape;
 import java.lang.reflect.Type;
 import java.time.Clock;
 import java.util.BitSet;
@@ -114,7 +115,7 @@ class ReleaseTypesTest {
         }
 
         ReleaseTypes types() {
-            return ReleaseTypes.of(new EventSourcedMachine<>(this));
+            return MachineFormats.types(new EventSourcedMachine<>(this));
         }
 
         TypeShape shape() {

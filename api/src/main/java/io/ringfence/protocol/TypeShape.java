@@ -1,4 +1,4 @@
-package io.ringfence.protocol.types;
+package io.ringfence.protocol;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -11,9 +11,10 @@ import java.util.zip.CRC32C;
 /**
  * The kinds and fields of a release's commands, events, replies and state.
  *
- * @param text a {@link TypeGraph}; equal on all nodes that run a release
+ * @param text a {@code TypeGraph}; equal on all nodes that run a release
  * @param defaults the JSON of fields' default values, by the field's name (ADR 0073). An active
  *     shape has only those of the fields that older data may lack
+ * @hidden
  */
 public record TypeShape(String text, SortedMap<String, String> defaults) {
     /** The data format that must be active before the log has a shape. */
@@ -66,31 +67,6 @@ public record TypeShape(String text, SortedMap<String, String> defaults) {
 
     private static int sizeBytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length;
-    }
-
-    /**
-     * This release's shape as the log records it after that active one. A field keeps the meaning
-     * that its absence had when the field was added.
-     */
-    public TypeShape activatedAfter(TypeShape active) {
-        if (hasTypesOf(active)) return active;
-        TypeComparison comparison = TypeComparison.of(this, active);
-        SortedMap<String, String> kept = new TreeMap<>();
-        for (Map.Entry<String, String> each : defaults.entrySet()) {
-            if (active.isEmpty() && each.getValue().startsWith(PRESET)) {
-                kept.put(each.getKey(), each.getValue());
-            }
-        }
-        for (TypeComparison.Gap gap : comparison.gaps()) {
-            String value = defaults.get(gap.name());
-            if (value == null || gap.read().isPresent()) continue;
-            kept.put(gap.name(), value.startsWith(PRESET) ? value.substring(1) : value);
-        }
-        for (Map.Entry<String, String> same : comparison.counterparts().entrySet()) {
-            String value = active.defaults.get(same.getValue());
-            if (value != null) kept.put(same.getKey(), value);
-        }
-        return new TypeShape(text, kept);
     }
 
     @Override
