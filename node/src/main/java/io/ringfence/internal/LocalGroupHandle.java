@@ -223,7 +223,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         return Requester.rejected(
                 new Rejection.BadRequest(
                         "a release is activated for all partitions at once: name the group, and no"
-                            + " partition"));
+                                + " partition"));
     }
 
     @Override

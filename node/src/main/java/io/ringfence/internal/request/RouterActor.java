@@ -92,12 +92,12 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             if (!supportsMemberChanges && request.isMembershipRequest()) {
                 return Optional.of(
                         "the leader runs a release that does not support membership changes:"
-                            + " upgrade it");
+                                + " upgrade it");
             }
             if (!supportsActivation && request.kind() == ClientRequest.Kind.ACTIVATE) {
                 return Optional.of(
                         "nothing was activated, because the leader runs an earlier build of"
-                            + " Ringfence: upgrade all nodes first");
+                                + " Ringfence: upgrade all nodes first");
             }
             return Optional.empty();
         }

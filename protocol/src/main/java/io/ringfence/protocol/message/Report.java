@@ -38,8 +38,9 @@ public record Report(
      * a replica leaves the shape out, and the leader puts it back.
      */
     public Report shapedBy(Log log) {
-        if (snapshot.isEmpty() || snapshot.get().position().format() < TypeShape.FORMAT)
+        if (snapshot.isEmpty() || snapshot.get().position().format() < TypeShape.FORMAT) {
             return this;
+        }
         Optional<Snapshot> shaped = snapshot.map(s -> s.with(log.shape(s.index())));
         return new Report(fingerprints, shaped, restoring, halted, comparable, room);
     }

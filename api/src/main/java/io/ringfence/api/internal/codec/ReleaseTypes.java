@@ -176,8 +176,9 @@ public final class ReleaseTypes {
      * this release adds. Empty if the codec does that itself.
      */
     public <R> Optional<Function<R, byte[]>> commonReplies(Codec<?, R> codec, TypeShape active) {
-        if (active.isEmpty() || !(codec instanceof JsonCommands<?, R> json))
+        if (active.isEmpty() || !(codec instanceof JsonCommands<?, R> json)) {
             return Optional.empty();
+        }
         Set<OmittedFields.Name> added =
                 TypeComparison.of(shape, active).gaps().stream()
                         .filter(TypeGate::isIgnored)

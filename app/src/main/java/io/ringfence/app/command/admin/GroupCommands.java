@@ -167,7 +167,7 @@ public final class GroupCommands {
             description = {
                 "Activates the release that all nodes run, and prints what is active.",
                 "A group with ringfence.activation = manual waits for this. Afterwards no node can"
-                    + " be rolled back. Exit code 1 if a node is down, or runs another release."
+                        + " be rolled back. Exit code 1 if a node is down, or runs another release."
             })
     public static final class Activate extends ClientCommand {
         @Override

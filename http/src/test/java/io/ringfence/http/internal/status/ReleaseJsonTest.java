@@ -44,7 +44,7 @@ class ReleaseJsonTest {
         assertThat(rules.path("summary").asText())
                 .isEqualTo(
                         "no shape and data format 3 are active; shape 1a2b3c4d and data format 4"
-                            + " are waiting for r2");
+                                + " are waiting for r2");
         assertThat(rules.path("earlier")).isEmpty();
         assertThat(rules.path("releases").findValuesAsText("summary"))
                 .containsExactly(
