@@ -9,6 +9,7 @@ import io.ringfence.api.internal.codec.JsonCommands
 import io.ringfence.api.internal.codec.ReleaseTypes
 import io.ringfence.protocol.Payload
 import io.ringfence.protocol.TypeShape
+import io.ringfence.protocol.types.TypeComparison
 import java.math.BigDecimal
 import java.time.LocalDate
 import java.util.UUID
@@ -18,10 +19,10 @@ import org.assertj.core.api.Assertions.assertThat
 
 /** What changes of Kotlin's types mean in a group that has a shape. */
 class ReleaseChecks {
-    private fun types(type: Class<*>) = ReleaseTypes.of(Last(type))
+    private fun types(type: Class<*>) = MachineFormats.types(Last(type))
 
     private fun shapeAfter(vararg releases: Class<*>) =
-        releases.fold(TypeShape.NONE) { active, each -> types(each).shape().activatedAfter(active) }
+        releases.fold(TypeShape.NONE) { active, each -> TypeComparison.activated(types(each).shape(), active) }
 
     private inline fun <reified C : Any> inGroup(vararg earlier: Class<*>): StateMachine<String, C, String> {
         val missing = types(C::class.java).missingFields(shapeAfter(*earlier))
@@ -35,7 +36,7 @@ class ReleaseChecks {
         assertThat(types(C::class.java).refusals(shapeAfter(*earlier)).joinToString("\n"))
 
     private inline fun <reified C : Any> waits(value: C, earlier: Class<*>) =
-        ReleaseTypes.of(inGroup<C>(earlier)).gate(listOf(shapeAfter(earlier)))
+        MachineFormats.types(inGroup<C>(earlier)).gate(listOf(shapeAfter(earlier)))
             .unreadable(ReleaseTypes.COMMANDS, value).orElse("")
 
     private val first = First.Grown::class.java
@@ -158,9 +159,9 @@ class ReleaseChecks {
 
     /** Replicas compare the digests of their sessions. */
     fun aRememberedReplyHasTheSameBytesInTheNextRelease() {
-        val stored = ReleaseTypes.of(Replying(Reply::class.java)).shape()
+        val stored = MachineFormats.types(Replying(Reply::class.java)).shape()
         fun <R : Any> node(type: Class<R>): JsonCommands<Id, R> {
-            val missing = ReleaseTypes.of(Replying(type)).missingFields(stored)
+            val missing = MachineFormats.types(Replying(type)).missingFields(stored)
             return MachineFormats.json(MachineFormats.with({ missing }, Replying(type)).codec()).`in`(4)
         }
         val later = node(LaterReply::class.java)

@@ -56,7 +56,7 @@ public final class MachineFormats {
     }
 
     /** Null for a user's own codec. */
-    static <C, R> JsonCommands<C, R> json(Codec<C, R> codec) {
+    public static <C, R> JsonCommands<C, R> json(Codec<C, R> codec) {
         if (codec instanceof JsonCodec<C, R> plain) {
             return JsonCommands.of(plain.commands(), plain.replies());
         }

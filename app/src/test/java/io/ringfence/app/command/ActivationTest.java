@@ -189,13 +189,14 @@ class ActivationTest {
     private void startAll() throws InterruptedException, ExecutionException {
         List<Future<?>> started = new ArrayList<>();
         ExecutorService threads = Executors.newCachedThreadPool();
-        for (String node : NODES)
+        for (String node : NODES) {
             started.add(
                     threads.submit(
                             () -> {
                                 start(node, FIRST);
                                 return node;
                             }));
+        }
         threads.shutdown();
         for (Future<?> each : started) each.get();
     }
