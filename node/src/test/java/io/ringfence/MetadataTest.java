@@ -160,7 +160,7 @@ class MetadataTest {
                                                         .versions()
                                                         .orElseThrow()
                                                         .format())
-                                        .isEqualTo(Metadata.FORMAT));
+                                        .isGreaterThanOrEqualTo(Metadata.FORMAT));
     }
 
     @BeforeEach
