@@ -51,8 +51,7 @@ class PartitionFaultsTest {
     }
 
     @Test
-    void messagesWaitForAReceiverThatIsDownOrNotUpgradedAndHoldUpNoOthers()
-            throws InterruptedException {
+    void messagesWaitOnlyForAReceiverThatIsDownAndNotForAnUpgrade() throws InterruptedException {
         hosts = new LedgerHosts(root, 4, NODES.toArray(String[]::new));
         for (String node : NODES) hosts.start(node, SETTINGS);
         hosts.await(
@@ -77,7 +76,8 @@ class PartitionFaultsTest {
         aReceiverIsNotUpgraded();
         hosts.stop("r2");
         upgrade("r2");
-        hosts.awaitArrived("r1", transfers);
+        hosts.await(() -> assertThat(version(without("r2"))).isEqualTo(2));
+        hosts.await(() -> assertThat(version(without("r3"))).isEqualTo(2));
     }
 
     /** The nodes stay ready, because the other partitions serve. */
@@ -115,21 +115,11 @@ class PartitionFaultsTest {
         upgrade("r1");
         int upgraded = without("r2");
         int behind = without("r3");
-        hosts.await(() -> assertThat(version(upgraded)).isEqualTo(2));
-        long before = received(behind);
-
         transfer(upgraded, behind).orElseThrow();
         transfer(behind, upgraded).orElseThrow();
 
-        hosts.await(
-                () ->
-                        assertThat(LedgerHosts.totals(hosts.client("r1")).received())
-                                .isEqualTo(transfers - 1));
-        hosts.await(
-                () ->
-                        assertThat(hosts.view("r1").backlog(upgraded).waitsFor())
-                                .containsExactly(behind));
-        assertThat(received(behind)).isEqualTo(before);
+        hosts.awaitArrived("r1", transfers);
+        assertThat(version(upgraded)).as("while r2 is not upgraded").isOne();
     }
 
     private int version(int partition) {
