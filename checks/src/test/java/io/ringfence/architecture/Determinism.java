@@ -56,6 +56,7 @@ final class Determinism {
                     "java.util.StringJoiner",
                     "java.util.TreeMap",
                     "java.util.TreeSet",
+                    "java.util.zip.CRC32C",
                     "org.pcollections.TreePMap",
                     "org.pcollections.TreePSet");
 
