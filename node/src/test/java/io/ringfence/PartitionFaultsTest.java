@@ -76,8 +76,8 @@ class PartitionFaultsTest {
         aReceiverIsNotUpgraded();
         hosts.stop("r2");
         upgrade("r2");
-        hosts.await(() -> assertThat(version(without("r2"))).isEqualTo(2));
-        hosts.await(() -> assertThat(version(without("r3"))).isEqualTo(2));
+        awaitVersion(without("r2"), 2);
+        awaitVersion(without("r3"), 2);
     }
 
     /** The nodes stay ready, because the other partitions serve. */
@@ -119,11 +119,20 @@ class PartitionFaultsTest {
         transfer(behind, upgraded).orElseThrow();
 
         hosts.awaitArrived("r1", transfers);
-        assertThat(version(upgraded)).as("while r2 is not upgraded").isOne();
+        awaitVersion(upgraded, 1);
     }
 
-    private int version(int partition) {
-        return hosts.client("r1")
+    /** A replica reports its version once it has started, and a version never falls. */
+    private void awaitVersion(int partition, int version) {
+        hosts.await(
+                () ->
+                        assertThat(rows.get(partition).nodes())
+                                .extracting(node -> version(node, partition))
+                                .containsOnly(version));
+    }
+
+    private int version(String host, int partition) {
+        return hosts.client(host)
                 .current()
                 .flatMap(node -> node.replica(partition))
                 .flatMap(replica -> replica.status().toCompletableFuture().join().versions())

@@ -141,21 +141,19 @@ class ActivationTest {
                 "active release: version 1, shape \\w{8}, data format 4, on r2, r3",
                 "other release: version 2, shape \\w{8}, data format 4, on r1",
                 "are waiting for r2, r3, and then for ringfence activate");
-        assertThat(run("activate")).isEqualTo(Exit.REJECTED);
-        assertThat(terminal.err()).contains("nothing was activated");
+        awaitRefusal("nothing was activated");
 
         upgrade("r2");
         awaitStatus("are waiting for r3, and then");
         hosts.remove("r3").close();
-        await(() -> assertThat(run("activate")).isEqualTo(Exit.REJECTED));
-        assertThat(terminal.err()).contains("nothing was activated", ": r3");
+        awaitRefusal("nothing was activated", ": r3");
 
         start("r3", SECOND);
         awaitStatus(
                 "active release: version 1, .*, on no node",
                 "other release: version 2, .*, on r1, r2, r3",
                 "waiting for ringfence activate. Until then every node can be rolled back");
-        assertGauges(1, 1);
+        await(() -> assertGauges(1, 1));
         assertThat(post("/groups/counts-1/v1/activate").body()).contains("for all partitions");
 
         activatesAndCanBeRepeated();
@@ -177,7 +175,7 @@ class ActivationTest {
 
         awaitStatus("active release: version 2, shape " + shape + ", .*, on r1, r2, r3");
         assertThat(terminal.out()).containsOnlyOnce("release:").doesNotContain("waiting");
-        assertGauges(0, 2);
+        await(() -> assertGauges(0, 2));
         assertThat(meters.scrape()).containsPattern("ringfence_release\\{.*" + shape);
         await(
                 () -> {
@@ -235,6 +233,15 @@ class ActivationTest {
                         .POST(HttpRequest.BodyPublishers.noBody())
                         .build();
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** A leader that has just started or stopped gives another reason at first. */
+    private void awaitRefusal(String... words) {
+        await(
+                () -> {
+                    assertThat(run("activate")).as(terminal::err).isEqualTo(Exit.REJECTED);
+                    assertThat(terminal.err()).contains(words);
+                });
     }
 
     private void awaitStatus(String... patterns) {

@@ -28,6 +28,8 @@ class StateMachineReleasesIT {
             Shops shops = new Shops(cluster);
             List<PlacedOrder> asked = upgradeTheLastNode(shops, two);
             shops.orderForAnn("r1");
+            // A start is refused by the node's own log, so the shape has to have arrived there.
+            shops.awaitEqual();
 
             cluster.stop("r3");
             cluster.start("r3", one);

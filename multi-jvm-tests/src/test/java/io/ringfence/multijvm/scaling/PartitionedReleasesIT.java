@@ -102,10 +102,14 @@ class PartitionedReleasesIT {
         cluster.start("r3", first);
         cluster.start("r4", first);
         pause("three nodes have this build");
-        assertActive(1, FORMAT_BEFORE_SHAPES);
+        awaitActive(1, FORMAT_BEFORE_SHAPES);
 
         replace("r2", first);
         awaitActive(1, FORMAT);
+        // A start is refused by the node's own log, so the shape has to have arrived there.
+        cluster.await(
+                "r1 has stored the shape",
+                () -> !get("/v1/status").at("/rules/shape").asText("").isEmpty());
     }
 
     private void assertRefused(String replica, Application release) {
@@ -138,7 +142,7 @@ class PartitionedReleasesIT {
         replace("r2", first, MANUAL);
         assertNoteIsDone("r2");
         replace("r2", second, MANUAL);
-        assertActive(1, FORMAT);
+        awaitActive(1, FORMAT);
     }
 
     private void activate() {
@@ -216,7 +220,7 @@ class PartitionedReleasesIT {
 
     private void assertNoteWaits(String leader, String remedy) {
         awaitNote(leader, "Overloaded", "the field Noted.channel", remedy);
-        assertActive(1, FORMAT);
+        awaitActive(1, FORMAT);
     }
 
     private void assertNoteIsDone(String leader) {
@@ -246,10 +250,7 @@ class PartitionedReleasesIT {
                 () -> cluster.node(replica).client().raw("POST", route, to).isDone());
     }
 
-    private void assertActive(int version, int format) {
-        assertThat(active()).containsOnly(List.of(version, format));
-    }
-
+    /** A partition reports nothing while its leader changes, and neither number ever falls. */
     private void awaitActive(int version, int format) {
         List<Integer> wanted = List.of(version, format);
         cluster.await(
