@@ -144,7 +144,12 @@ public final class Node {
         return process.exitCode(atMost);
     }
 
-    /** Whether its last process was sent SIGTERM. That process may still be running. */
+    /** Notes that the process will stop by itself, as it does after SIGTERM. */
+    public void expectStop() {
+        stopped = true;
+    }
+
+    /** Whether its last process was told to stop. That process may still be running. */
     public boolean wasStopped() {
         return stopped;
     }

@@ -73,6 +73,8 @@ class MembersIT {
             // Afterwards the election and each write need the new replica.
             Node removed = cluster.node("r1");
             assertThat(cluster.awaitLeader(TestCluster.FAILOVER).replica()).isEqualTo("r1");
+            // Like any stopping node, it may close a connection without applying its write.
+            removed.expectStop();
             assertThat(MemberRequests.of(cluster).change("remove", "r1"))
                     .containsExactly("r3", "r4");
             assertThat(removed.process().exitCode(TestCluster.FAILOVER)).isZero();

@@ -14,6 +14,7 @@ import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,11 +34,7 @@ class RegistryIT {
         assertThat(leader.groupId()).isNotEmpty();
         for (Node node : cluster.nodes()) {
             // A node that has just started follows the leader before it knows all replicas.
-            cluster.await(
-                    node.replica() + " knows all replicas",
-                    TestCluster.FORMING,
-                    () -> knowsAll(node));
-            List<ReplicaView> known = node.client().cluster().done();
+            List<ReplicaView> known = awaitKnowsAll(cluster, node);
             assertThat(known).extracting(ReplicaView::replica).containsExactly("r1", "r2", "r3");
             assertThat(known).extracting(ReplicaView::groupId).containsOnly(leader.groupId());
             assertThat(known).filteredOn(ReplicaView::leads).containsExactly(leader);
@@ -46,8 +43,17 @@ class RegistryIT {
         }
     }
 
-    private static boolean knowsAll(Node node) {
-        return node.client().cluster().done().stream().filter(ReplicaView::reachable).count() == 3;
+    /** Returns the response that matched, because a slow peer is unreachable in the next one. */
+    private static List<ReplicaView> awaitKnowsAll(TestCluster cluster, Node node) {
+        AtomicReference<List<ReplicaView>> known = new AtomicReference<>();
+        cluster.await(
+                node.replica() + " knows all replicas",
+                TestCluster.FORMING,
+                () -> {
+                    known.set(node.client().cluster().done());
+                    return known.get().stream().filter(ReplicaView::reachable).count() == 3;
+                });
+        return known.get();
     }
 
     @Test
