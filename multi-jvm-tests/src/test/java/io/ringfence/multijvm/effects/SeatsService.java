@@ -29,6 +29,10 @@ import java.util.stream.Stream;
  */
 final class SeatsService implements AutoCloseable {
     private static final int UNKNOWN = 504;
+
+    /** Longer than the service waits: a hold that is repeated after it has expired counts twice. */
+    private static final Duration DECISION = Duration.ofSeconds(15);
+
     private static final String[] JVM = {
         "-Dakka.cluster.failure-detector.acceptable-heartbeat-pause=15s",
         "-Dringfence.snapshots.tail-entries=2"
@@ -81,9 +85,13 @@ final class SeatsService implements AutoCloseable {
 
     /** The status of the response; 504 without one. */
     int post(Node node, String path, String form) {
+        return post(node, path, form, Duration.ofSeconds(3));
+    }
+
+    private int post(Node node, String path, String form, Duration timeout) {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + pages.get(node) + path))
-                        .timeout(Duration.ofSeconds(3))
+                        .timeout(timeout)
                         .POST(HttpRequest.BodyPublishers.ofString(form))
                         .build();
         return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
@@ -99,7 +107,7 @@ final class SeatsService implements AutoCloseable {
         cluster.await(
                 path + " is decided",
                 () -> {
-                    status.set(post(cluster.awaitLeaderNode(), path, form));
+                    status.set(post(cluster.awaitLeaderNode(), path, form, DECISION));
                     return status.get() < 500;
                 });
         return status.get();

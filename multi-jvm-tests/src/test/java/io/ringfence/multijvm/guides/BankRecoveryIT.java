@@ -1,18 +1,18 @@
 package io.ringfence.multijvm.guides;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.ClientAccess;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Terminal;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -20,6 +20,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.hc.client5.http.classic.methods.HttpGet;
+import org.apache.hc.client5.http.classic.methods.HttpPost;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +42,6 @@ class BankRecoveryIT {
     private final int base = Ports.freeInARow(205);
 
     private final String[] archive = SharedClasses.options().toArray(String[]::new);
-    private final HttpClient http = HttpClient.newHttpClient();
     private final TutorialPage page =
             TutorialPage.read("../operate/backup-and-recovery.md", Map.of());
 
@@ -129,15 +132,12 @@ class BankRecoveryIT {
     }
 
     /** Sends 20 transfers, and waits until those of all rounds have arrived. */
-    private void transfer(int round) throws IOException, InterruptedException {
+    private void transfer(int round) {
         for (int n = 1; n <= 20; n++) {
             String form = "account=a%d&to=a%d&cents=%d".formatted(n, 5 * n, n);
-            HttpRequest request =
-                    HttpRequest.newBuilder(url("/transfer"))
-                            .POST(HttpRequest.BodyPublishers.ofString(form))
-                            .build();
-            assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
-                    .isEqualTo("done");
+            HttpPost request = new HttpPost(url("/transfer"));
+            request.setEntity(new StringEntity(form));
+            assertThat(send(request)).isEqualTo("done");
         }
         Await.until(
                 "the total is exact",
@@ -147,11 +147,16 @@ class BankRecoveryIT {
     }
 
     private String total() {
-        return http.sendAsync(
-                        HttpRequest.newBuilder(url("/total")).build(),
-                        HttpResponse.BodyHandlers.ofString())
-                .join()
-                .body();
+        return send(new HttpGet(url("/total")));
+    }
+
+    private static String send(HttpUriRequestBase request) {
+        try {
+            return new String(
+                    ClientAccess.of(List.of()).http().send(request, WITHIN).body(), UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private URI url(String path) {

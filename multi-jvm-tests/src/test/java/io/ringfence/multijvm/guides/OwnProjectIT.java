@@ -15,6 +15,7 @@ import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.Terminal;
+import io.ringfence.multijvm.harness.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -77,16 +78,21 @@ class OwnProjectIT {
 
     /** Runs a command in this JVM for a group against a replica's node, and returns the output. */
     private String ringfence(String replica, String group, String... words) {
-        String url = "http://127.0.0.1:" + operators.get(replica) + "/groups/" + group;
         ByteArrayOutputStream output = new ByteArrayOutputStream();
+        assertThat(execute(output, replica, group, words))
+                .as(() -> output.toString(UTF_8) + nodes.get(replica).output())
+                .isZero();
+        return output.toString(UTF_8);
+    }
+
+    private int execute(
+            ByteArrayOutputStream output, String replica, String group, String... words) {
+        String url = "http://127.0.0.1:" + operators.get(replica) + "/groups/" + group;
         PrintStream out = new PrintStream(output, true, UTF_8);
         String[] arguments =
                 Stream.concat(Stream.of(words), Stream.of("--timeout", "30s", "--url", url))
                         .toArray(String[]::new);
-        assertThat(RingfenceCommand.execute(new Console(out, out), Map.of(), arguments))
-                .as(() -> output.toString(UTF_8) + nodes.get(replica).output())
-                .isZero();
-        return output.toString(UTF_8);
+        return RingfenceCommand.execute(new Console(out, out), Map.of(), arguments);
     }
 
     private void awaitHealthy(String replica, String group) {
@@ -144,7 +150,13 @@ class OwnProjectIT {
             awaitHealthy(replica, "orders");
             awaitHealthy(replica, "tools");
         }
-        ringfence("r1", "orders", "health");
+        // A node is not ready while a leader moves, and the command does not wait for that.
+        ByteArrayOutputStream health = new ByteArrayOutputStream();
+        Await.until(
+                "the command finds r1 healthy",
+                TestCluster.FAILOVER,
+                () -> execute(health, "r1", "orders", "health") == 0,
+                () -> health.toString(UTF_8));
         assertThat(ringfence("r1", "tools", "put", "saw", "sharp")).contains("stored saw");
         assertThat(ringfence("r2", "tools", "get", "saw")).contains("sharp");
         String backup = root.resolve("orders.backup").toString();

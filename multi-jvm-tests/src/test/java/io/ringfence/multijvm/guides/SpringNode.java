@@ -70,10 +70,15 @@ final class SpringNode implements AutoCloseable {
                 () -> {
                     assertThat(terminal.isAlive()).as(terminal::output).isTrue();
                     last.set(request("GET /actuator/health/readiness"));
+                    if (last.get().status() != status) {
+                        return false;
+                    }
+                    // An election may change the readiness between the two requests.
+                    last.set(request("GET /actuator/health/ringfence"));
                     return last.get().status() == status;
                 },
                 () -> last + "\n" + terminal.output());
-        return request("GET /actuator/health/ringfence").body();
+        return last.get().body();
     }
 
     /**
