@@ -12,6 +12,7 @@ import io.ringfence.persistence.snapshot.DatabaseChunkStore;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.protocol.Payload;
 import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -220,11 +221,18 @@ public class ChunkStoreTest {
     }
 
     @Test
-    void garbageCollectionKeepsConcurrentWrites() {
-        try (ChunkStore store = scene.open()) {
+    void garbageCollectionKeepsConcurrentWrites() throws Exception {
+        try (ChunkStore store = scene.open();
+                Connection holder = scene.database.connect(Duration.ofSeconds(60));
+                Statement statement = holder.createStatement()) {
             done(store.write(SNAPSHOT, 0, CHUNKS.get(0)));
+            // A write is spared only if it is requested before the removal reaches its snapshot.
+            holder.setAutoCommit(false);
+            statement.execute("LOCK TABLE ringfence_chunk");
             CompletionStage<Long> removing = store.removeAllBut(List.of());
-            done(store.write(SNAPSHOT, 1, CHUNKS.get(1)));
+            CompletionStage<Void> writing = store.write(SNAPSHOT, 1, CHUNKS.get(1));
+            holder.commit();
+            done(writing);
             done(removing);
             assertThat(done(store.read(SNAPSHOT, 1))).isEqualTo(CHUNKS.get(1));
         }

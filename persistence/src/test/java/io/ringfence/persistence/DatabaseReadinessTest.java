@@ -50,14 +50,14 @@ class DatabaseReadinessTest {
         Eventually.until("two tries", () -> lines.list.size() >= 2);
         SERVER.start();
         passed.get();
+        // A later attempt may reach a server that is still starting, which gives another reason.
+        assertThat(lines.list.subList(0, 2))
+                .allSatisfy(line -> assertThat(line.getFormattedMessage()).contains("refused"));
         assertThat(lines.list)
                 .allSatisfy(
                         line -> {
                             assertThat(line.getFormattedMessage())
-                                    .contains(
-                                            database.address(),
-                                            "refused",
-                                            "waiting for the database")
+                                    .contains(database.address(), "waiting for the database")
                                     .doesNotContain("\n");
                             assertThat(line.getThrowableProxy()).isNull();
                         });

@@ -10,6 +10,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -107,10 +108,8 @@ class ProcessProbeTest {
 
     /** The node may use another transport or host, so a refusal alone proves nothing. */
     @Test
-    void aProbeThatNeverConnectedReportsNothing() throws IOException {
-        ServerSocket listener = listen(0);
-        listener.close();
-        lineTo(listener.getLocalPort());
+    void aProbeThatNeverConnectedReportsNothing() {
+        lineTo(TestPorts.free());
         told.expectNoMessage(SILENCE);
     }
 }
