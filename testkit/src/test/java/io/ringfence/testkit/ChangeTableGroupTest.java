@@ -267,6 +267,7 @@ class ChangeTableGroupTest {
                     for (List<ReplicaStatus> ofNode : all) {
                         for (int group = 0; group < ofNode.size(); group++) {
                             ReplicaStatus replica = ofNode.get(group);
+                            assertThat(replica.versions()).isPresent();
                             assertThat(replica.versions().orElseThrow().halted()).isEmpty();
                             assertThat(replica.quarantine()).isEmpty();
                             assertThat(replica.versions().orElseThrow().shape()).isNotEmpty();

@@ -2,6 +2,9 @@ package io.ringfence.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorRef;
+import akka.actor.PoisonPill;
+import akka.actor.typed.javadsl.Adapter;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
 import io.ringfence.HostedGroup;
@@ -109,8 +112,12 @@ final class TableNode implements AutoCloseable {
                 shop(), partition(), host.group(logged).handle().toCompletableFuture().join());
     }
 
-    /** Makes this node the leader of all groups. */
+    /** Makes this node the leader of all groups, and keeps it from handing one over. */
     void lead() {
+        // Shortly after a node has come or gone, the balancer would move one of these leaders.
+        Adapter.toClassic(host.system())
+                .actorSelection("/system/ringfence-balance")
+                .tell(PoisonPill.getInstance(), ActorRef.noSender());
         await(() -> handles().forEach(this::lead));
     }
 
