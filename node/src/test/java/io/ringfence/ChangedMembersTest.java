@@ -62,6 +62,8 @@ class ChangedMembersTest {
             assertThat(first.changed(MemberChange.add("r2", "r3"))).containsExactly("r1");
             second.await(() -> assertThat(second.status().role()).isEqualTo("learner"));
             assertThat(first.changed(MemberChange.promote("r2", "r3"))).containsExactly(VOTERS);
+            // The second node ignores the gossip of a member that it does not know.
+            second.await(() -> assertThat(second.members()).hasSize(3));
             first.crash();
             // A command could still go to the lost leader; a query is sent again.
             assertThat(second.get()).isEqualTo(1);

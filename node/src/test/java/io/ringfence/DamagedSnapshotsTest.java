@@ -73,6 +73,12 @@ class DamagedSnapshotsTest {
         nodes.get(0).await(assertion);
     }
 
+    /** A follower that learns of both positions at once takes only the later snapshot. */
+    private void takeFirstSnapshot(int disk) {
+        addUpTo(12);
+        await(() -> assertThat(nodes.get(disk).status().snapshot().index().value()).isEqualTo(10));
+    }
+
     private void awaitTwoSnapshots(int disk) {
         await(
                 () ->
@@ -114,6 +120,7 @@ class DamagedSnapshotsTest {
                     + " replica")
     void thePreviousSnapshotGivesTheSameState() {
         start(VOTERS);
+        takeFirstSnapshot(2);
         addUpTo(24);
         awaitTwoSnapshots(2);
         restartDamaged(2, 1, MemoryChunks::damage, VOTERS);
@@ -129,6 +136,7 @@ class DamagedSnapshotsTest {
     @DisplayName("N9 both are damaged: it is quarantined, and rebuilt by the others")
     void aReplicaWithoutAnIntactSnapshotIsRebuilt() {
         start(VOTERS);
+        takeFirstSnapshot(2);
         addUpTo(24);
         awaitTwoSnapshots(2);
         restartDamaged(2, 2, MemoryChunks::lose, VOTERS);

@@ -164,6 +164,8 @@ class DeadLettersTest {
                         }));
         restarted.counts();
         restarted.takeOver();
+        // The follower reads the leader's status, for which it has to know the new member.
+        awaitDeadLetters(follower, "dead", 1);
 
         done(follower.group().retryDeadLetters("dead", Optional.of(calls.get(0).key()), TIMEOUT));
 

@@ -81,9 +81,10 @@ class FailingDiskLeaderTest {
     @Test
     void aNodeWithAFailingDiskStartsNoLeader() {
         becomeUnfit();
+        // The next leader has logged that it serves before it answers.
+        long sum = nodes.get(1).get();
         nodes.get(1).await(() -> assertThat(newLogLines()).isEmpty());
         long epoch = nodes.get(1).status().term();
-        long sum = nodes.get(1).get();
         TestProbe<ServingState> state = nodes.get(1).serving();
         state.expectMessageClass(ServingState.Serving.class);
         for (int i = 0; i < WRITES; i++) {

@@ -25,7 +25,7 @@ class GroupTimersTest {
             // No request may wake the leader.
             node.await(() -> assertThat(node.machine.firedAtMillis).hasSize(1));
             assertThat(node.machine.firedAtMillis.element()).isGreaterThanOrEqualTo(due);
-            assertThat(node.counts().of("t")).isEqualTo(1);
+            node.await(() -> assertThat(node.counts().of("t")).isEqualTo(1));
         }
     }
 

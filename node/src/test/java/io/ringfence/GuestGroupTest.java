@@ -83,6 +83,7 @@ class GuestGroupTest {
                         o -> assertThat(o.rejection()).isInstanceOf(Rejection.TooLarge.class));
         nodes.get(0).await(() -> assertThat(nodes.get(3).local()).isEqualTo(sum));
 
+        nodes.get(1).await(() -> assertThat(nodes.get(1).members()).hasSize(4));
         nodes.get(0).takeOver();
         nodes.get(0).close();
         // A command could still go to the lost leader, and its outcome would be unknown.
