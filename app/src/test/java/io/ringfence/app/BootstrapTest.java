@@ -14,6 +14,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.TestPorts;
 import io.ringfence.app.NodeSettings.HttpAddress;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.HttpServer;
@@ -27,17 +28,13 @@ import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.IsolationMonitor;
 import io.ringfence.internal.runtime.NodePlace;
 import io.ringfence.protocol.ReplicaId;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -111,16 +108,7 @@ class BootstrapTest {
     }
 
     private static List<HostPort> freePorts(int count) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getByName(HERE)));
-            }
-            for (ServerSocket socket : sockets) socket.close();
-            return sockets.stream().map(s -> new HostPort(HERE, s.getLocalPort())).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Stream.generate(() -> new HostPort(HERE, TestPorts.free())).limit(count).toList();
     }
 
     private HostPort clusterOf(String replica) {

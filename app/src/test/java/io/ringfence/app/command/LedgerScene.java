@@ -115,7 +115,9 @@ final class LedgerScene implements AutoCloseable {
         for (String node : NODES) {
             PartitionsView view = view(node);
             assertThat(view.partitions().mapToObj(view::leader).flatMap(Optional::stream))
-                    .containsExactlyInAnyOrderElementsOf(NODES);
+                    .containsExactlyInAnyOrderElementsOf(NODES)
+                    .containsExactlyElementsOf(
+                            view.table().rows().stream().map(row -> row.nodes().get(0)).toList());
         }
         assertThat(get("r1", "/v1/status").at("/health/state").asText()).isEqualTo("healthy");
     }

@@ -23,6 +23,7 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.http.Chromium;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.partition.Row;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -266,17 +267,27 @@ class OneViewTest {
         scene.hosts.awaitArrived("r1", arrived + 1);
     }
 
+    /** A replica may answer a query with an entry that is not in its own log yet. */
+    private void awaitFound(String order, int entries) {
+        scene.hosts.await(
+                () ->
+                        assertThat(run("inspect entries --search " + order).lines())
+                                .hasSize(entries));
+    }
+
     @Test
     void oneSearchFollowsAnOrderThroughAllPartitionsInPages() throws IOException {
+        List<Row> rows = scene.view("r1").table().rows();
         int unserved =
                 scene.view("r1")
                         .partitions()
-                        .filter(p -> scene.view("r1").leader(p).equals(Optional.of("r4")))
+                        .filter(p -> rows.get(p).nodes().get(0).equals("r4"))
                         .findFirst()
                         .orElseThrow();
         transfer("order-17-", near, far);
         transfer("order-18-", far, near);
         transfer("order-17-", far, unserved);
+        awaitFound("order-17", 4);
 
         List<JsonNode> found = inspect("entries --search order-17");
 
@@ -377,8 +388,9 @@ class OneViewTest {
         }
     }
 
-    private static void assertThePageFollowsAnOrder(Chromium browser) {
+    private void assertThePageFollowsAnOrder(Chromium browser) {
         transfer("order-19-", far, near);
+        awaitFound("order-19", 2);
         click(browser, "Entries");
         browser.eval("document.querySelector('#search-text').value = 'order-19'");
         click(browser, "Search");

@@ -9,6 +9,7 @@ import io.ringfence.LedgerHosts;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.partition.PartitionsView;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.partition.Row;
@@ -118,9 +119,14 @@ class PartitionRecoveryTest {
         stop(behind);
         transfer();
         hosts.awaitArrived(current, 2);
-        hosts.await(() -> assertThat(view(current).backlog(sender).messages()).isZero());
+        hosts.await(() -> assertThat(outboxesOfSender()).allMatch(each -> each.events() == 0));
         List.copyOf(servers.keySet()).forEach(this::stop);
         for (String node : lost) Files.move(root.resolve(node), root.resolve(node + "-lost"));
+    }
+
+    /** Asks the leader, because the view's backlog may be older than the last transfer. */
+    private List<OutboxStatus> outboxesOfSender() {
+        return done(hosts.client(current).outboxes(TIMEOUT).thenApply(all -> all.get(sender)));
     }
 
     private void dryRun() {
