@@ -160,10 +160,7 @@ class PartitionFaultsTest {
     private Outcome<Totals> transfer(int from, int to) {
         Command transfer = new Transfer(hosts.account("a", from), hosts.account("a", to), 1);
         Outcome<Totals> outcome =
-                hosts.client("r1")
-                        .submit(transfer, Duration.ofSeconds(15))
-                        .toCompletableFuture()
-                        .join();
+                hosts.client("r1").submit(transfer, TIMEOUT).toCompletableFuture().join();
         if (outcome instanceof Outcome.Done<Totals>) transfers++;
         return outcome;
     }

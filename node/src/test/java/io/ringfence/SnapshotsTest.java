@@ -62,7 +62,15 @@ class SnapshotsTest {
     @Test
     @DisplayName("N1 N14 every replica has its snapshots at the same entries, the newest two")
     void everyReplicaTakesSnapshotsAtTheSameEntries() {
-        add(35);
+        add(20);
+        // A replica that lags past two positions takes only the later snapshot.
+        nodes.get(0)
+                .await(
+                        () ->
+                                assertThat(nodes.get(0).cluster())
+                                        .extracting(s -> s.snapshot().index().value())
+                                        .containsExactly(20L, 20L, 20L));
+        add(15);
         nodes.get(0).awaitCaughtUp();
         nodes.get(0)
                 .await(

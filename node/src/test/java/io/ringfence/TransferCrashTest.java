@@ -91,6 +91,14 @@ class TransferCrashTest {
             sum = done ? sum + 1 : NODES.get(0).get();
         }
         assertThat(old).isLessThan(sum);
+        await(() -> assertThat(entriesAfterSnapshot()).isLessThan(10));
+        // The leader offers the newest snapshot that it has heard of, and a read collects reports.
+        assertThat(NODES.get(0).get()).isEqualTo(sum);
+    }
+
+    private static long entriesAfterSnapshot() {
+        ReplicaStatus leader = NODES.get(0).status();
+        return leader.last().index().value() - leader.snapshot().index().value();
     }
 
     /** Joins the others, and waits until the last node has caught up. */
@@ -157,8 +165,7 @@ class TransferCrashTest {
         await(() -> assertThat(written).anyMatch(Event.SnapshotInstalled.class::isInstance));
 
         crash();
-        ReplicaStatus leader = NODES.get(0).status();
-        long since = leader.last().index().value() - leader.snapshot().index().value();
+        long since = entriesAfterSnapshot();
         assertThat(NODES.get(2).local()).isEqualTo(sum - since);
         assertItGoesOn();
     }

@@ -51,13 +51,28 @@ class UnreadableStateTest {
         start(new Counter(), voters);
         join();
         nodes.get(0).done("1");
-        while (nodes.get(0).get() < 24) nodes.get(0).submit("1");
+        countTo(14, 10);
+        countTo(24, 20);
         nodes.get(0)
                 .await(
                         () -> {
                             assertThat(snapshots()).allSatisfy(s -> assertThat(s).hasSize(2));
                         });
         TestNode.closeAll(nodes);
+    }
+
+    /** Awaits the snapshot, because a replica that lags past two takes only the later one. */
+    private void countTo(long sum, long snapshot) {
+        while (nodes.get(0).get() < sum) {
+            nodes.get(0).submit("1");
+        }
+        nodes.get(0)
+                .await(
+                        () ->
+                                assertThat(nodes)
+                                        .extracting(
+                                                node -> node.status().snapshot().index().value())
+                                        .containsOnly(snapshot));
     }
 
     private void assertEndsAndChangesNothing(UnaryOperator<Long> reading, String... voters)

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.NotUsed;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import io.ringfence.api.Change;
@@ -118,6 +120,14 @@ class WatchTest {
         nodes.set(i, node(i));
         TestNode other = nodes.get((i + 1) % nodes.size());
         nodes.get(i).join(other);
+        // The count alone may still include the member that has crashed.
+        Member restarted = nodes.get(i).self();
+        other.await(
+                () ->
+                        assertThat(other.members())
+                                .filteredOn(member -> member.status().equals(MemberStatus.up()))
+                                .extracting(Member::uniqueAddress)
+                                .contains(restarted.uniqueAddress()));
         other.awaitMembersUp(4);
         add(1);
     }
