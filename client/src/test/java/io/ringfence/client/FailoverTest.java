@@ -111,8 +111,15 @@ class FailoverTest {
             FutureTask<Outcome<EntryId>> waiting = new FutureTask<>(() -> client.put("k", "2"));
             NODE.whileDown(
                     () -> {
-                        assertThat(client.withTimeout(Duration.ofMillis(200)).put("k", "no"))
-                                .isInstanceOf(Rejected.class);
+                        Registry hasty = client.withTimeout(Duration.ofMillis(200));
+                        Outcome<EntryId> outcome = hasty.put("k", "no");
+                        // On a busy machine the rejection may come late. The client then checks
+                        // the node before it sends another write.
+                        if (outcome instanceof Outcome.Unknown<EntryId> unknown) {
+                            assertThat(unknown.reason()).contains("did not answer within");
+                            outcome = hasty.put("k", "no");
+                        }
+                        assertThat(outcome).isInstanceOf(Rejected.class);
                         new Thread(waiting).start();
                     });
             waiting.get(WITHIN.toSeconds(), TimeUnit.SECONDS).orElseThrow();

@@ -71,6 +71,10 @@ class LateTlsFailureTest {
                 new BufferedReader(
                         new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
         String request = in.readLine();
+        // The client gives up an attempt whose handshake was slow, and connects again.
+        if (request == null) {
+            return;
+        }
         if (request.startsWith("GET")) {
             String alive = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
             socket.getOutputStream().write(alive.getBytes(StandardCharsets.US_ASCII));

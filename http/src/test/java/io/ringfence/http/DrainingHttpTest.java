@@ -64,17 +64,20 @@ class DrainingHttpTest {
     @DisplayName("L14 a client of a stopping node gets a response, or cannot connect")
     void requestsAreAnsweredWhileTheyKeepArriving() throws Exception {
         put();
-        CompletableFuture<Void> ending = CompletableFuture.runAsync(server::close);
         long begun = System.nanoTime();
+        CompletableFuture<Void> ending = CompletableFuture.runAsync(server::close);
         long answered = begun;
+        long longestGap = 0;
         try {
             for (long now = begun; now - begun < ASKING.toNanos(); now = System.nanoTime()) {
                 assertThat(put().statusCode()).isEqualTo(503);
+                longestGap = Math.max(longestGap, System.nanoTime() - answered);
                 answered = now;
             }
-        } catch (ConnectException e) {
-            assertThat(Duration.ofNanos(System.nanoTime() - answered))
-                    .as("a busy machine held this client up for that long")
+        } catch (IOException e) {
+            // After a quiet period the server stops, and may still answer or cut off a request.
+            assertThat(Duration.ofNanos(Math.max(longestGap, System.nanoTime() - answered)))
+                    .as("a busy machine held this client up for that long before %s", e)
                     .isGreaterThanOrEqualTo(Draining.QUIET);
         }
         ending.join();

@@ -100,7 +100,9 @@ class EventSourcesHttpTest {
     void aRejectedBrowserGetsItsWatchLater() throws Exception {
         Optional<Path> program = Chromium.executable();
         assumeThat(program).as("in Chromium: apt-get install chromium").isPresent();
-        Config few = ConfigFactory.parseString("ringfence.requests = 3");
+        // A watch gives up its place for a moment at each keep-alive.
+        Config few =
+                ConfigFactory.parseString("ringfence { requests = 3, http.keep-alive = 10 s }");
         try (HttpGroup group = new HttpGroup(HttpListening.at("127.0.0.1", 0), few);
                 Chromium browser = Chromium.start(program.orElseThrow())) {
             group.goesUp();
@@ -119,6 +121,8 @@ class EventSourcesHttpTest {
             browser.await("told.length > 0 || source.readyState == EventSource.CLOSED");
             assertThat(browser.eval("told[0]")).contains("\"status\":429");
             for (InputStream other : others) other.close();
+            // A closed watch keeps its place until the next change.
+            assertThat(group.put("/v1/registry/next", "x").status()).isEqualTo(200);
             browser.await("changes.length > 0 || source.readyState == EventSource.CLOSED");
             assertThat(browser.eval("changes[0]")).contains("\"key\":\"k\"");
         }

@@ -212,7 +212,9 @@ class LeaseHttpTest {
         assertThat(first.path("count").asInt()).isEqualTo(10);
         assertThat(first.path("epoch").asLong()).isPositive();
         long nowMicros = System.currentTimeMillis() * 1_000;
-        assertThat(first.path("first").asLong()).isBetween(nowMicros - 60_000_000, nowMicros);
+        // The replicated clock has ticks of its own, which may come up to 1 ms earlier.
+        assertThat(first.path("first").asLong())
+                .isBetween(nowMicros - 60_000_000, nowMicros + 1_000);
         JsonNode second = send("POST", "/v1/timestamps", "").json();
         assertThat(second.path("count").asInt()).isEqualTo(1);
         assertThat(second.path("first").asLong())

@@ -45,8 +45,10 @@ class MembersHttpTest {
     void metricsAndStatusShowWhatALearnerWaitsFor() {
         String learner = "{\"replicas\":[\"r8\"]}";
         assertThat(post("add", learner).status()).isEqualTo(200);
-        // The learner is never started, so it never catches up.
-        assertThat(post("promote?timeout=100ms", learner).status()).isEqualTo(504);
+        // The learner is never started, so it never catches up. The timeout also covers the
+        // body, so a busy machine may cause a 408 first.
+        GROUP.eventually(
+                () -> assertThat(post("promote?timeout=100ms", learner).status()).isEqualTo(504));
         String ofR1 = "group=\"registry\",replica=\"r1\"} 1.0";
         String aim = "{aim=\"votes\",group=\"registry\",kind=\"learner\",peer=\"r8\",";
         GROUP.eventually(

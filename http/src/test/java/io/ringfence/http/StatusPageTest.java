@@ -450,6 +450,8 @@ class StatusPageTest {
                         Replicas.lostLeader("r2"),
                         Replicas.unknown("r3")));
         browser.await("document.querySelectorAll(\"#history tbody tr\").length == 2");
+        // The history and the health come from separate requests.
+        browser.await("document.getElementById('health').textContent.includes('No quorum')");
         assertThat(browser.texts("#health")).containsExactly("No quorum: r2 and r3 are missing");
         assertThat(browser.texts("#history tbody td:nth-child(2)"))
                 .containsExactly(

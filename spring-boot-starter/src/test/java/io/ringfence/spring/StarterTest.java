@@ -243,12 +243,12 @@ class StarterTest {
                             .contains("countdown={state=degraded, summary=3 of 3 partitions serve")
                             .containsPattern("numbers has dead letters in countdown-\\d \\(1\\)")
                             .contains("numbers={deadLetters=1, events=0}");
+                    assertThat(
+                                    StatusAggregator.getDefault()
+                                            .getAggregateStatus(Status.UP, now.getStatus()))
+                            .as("the node keeps its traffic")
+                            .isEqualTo(Status.UP);
                 });
-        assertThat(
-                        StatusAggregator.getDefault()
-                                .getAggregateStatus(Status.UP, health.health().getStatus()))
-                .as("the node keeps its traffic")
-                .isEqualTo(Status.UP);
 
         assertThat(partitions.dropDeadLetters("numbers", TIMEOUT).toCompletableFuture().join())
                 .map(Outcome::orElseThrow)
@@ -270,11 +270,14 @@ class StarterTest {
 
     @Test
     void itHasHealthMetricsAndAStatusPage() throws IOException {
-        await(() -> assertThat(health.health().getStatus()).isEqualTo(Status.UP));
+        await(
+                () -> {
+                    Health now = health.health();
+                    assertThat(now.getStatus()).isEqualTo(Status.UP);
+                    assertThat(now.getDetails().get("groups").toString())
+                            .contains("orders={replica=r1, role=leader", "total={");
+                });
 
-        Health now = health.health();
-        assertThat(now.getDetails().get("groups").toString())
-                .contains("orders={replica=r1, role=leader", "total={");
         assertThat(meters.find("ringfence.commit.index").tag("group", "total").meter()).isNotNull();
         try (InputStream page =
                 new URL("http://127.0.0.1:" + http.port() + "/metrics").openStream()) {
