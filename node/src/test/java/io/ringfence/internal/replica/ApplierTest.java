@@ -44,7 +44,6 @@ import org.junit.jupiter.api.Test;
 /** The state during a restore, and the behavior of a halted replica. */
 class ApplierTest {
     private static final ReplicaId R1 = ReplicaId.of("r1");
-    private static final int COLLECTIONS_MAX = 10;
 
     private final ActorTestKit kit = ActorTestKit.create("test", config());
     private final TestProbe<ReplicaMessage> replica = kit.createTestProbe(ReplicaMessage.class);
@@ -94,8 +93,7 @@ class ApplierTest {
 
     private Long read(Long state) {
         if (!restoring) return state;
-        for (int i = 0; i < COLLECTIONS_MAX && !last.refersTo(null); i++) System.gc();
-        alone = last.refersTo(null);
+        alone = Garbage.isCollected(last);
         // A distinct object with no other references.
         Long fresh = Long.valueOf(1_000_000 + state);
         last = new WeakReference<>(fresh);

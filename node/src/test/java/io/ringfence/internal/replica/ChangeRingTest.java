@@ -72,9 +72,8 @@ class ChangeRingTest {
         }
         var small = new WeakReference<>(ring.get(0).change().what());
         var large = new WeakReference<>(ring.get(1).change().what());
-        System.gc();
-        assertThat(small.get()).isNull();
-        assertThat(large.get()).isNull();
+        assertThat(Garbage.isCollected(small)).as("the small change is collected").isTrue();
+        assertThat(Garbage.isCollected(large)).as("the large change is collected").isTrue();
         assertThat(ring.get(0).change().what()).isEqualTo("small");
     }
 
