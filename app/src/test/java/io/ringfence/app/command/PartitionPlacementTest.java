@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.Ledger;
 import io.ringfence.LedgerHosts;
+import io.ringfence.Readiness;
 import io.ringfence.TestSettings;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.RingfenceClient;
@@ -90,6 +91,8 @@ class PartitionPlacementTest {
 
         awaitVoters("r1", "r3", "r4");
         awaitSettled(2, 2);
+        // A hand-over that is under way could undo the transfer that follows.
+        hosts.await(() -> assertThat(leaders()).hasSameElementsAs(ZONES.keySet()));
     }
 
     /**
@@ -147,8 +150,11 @@ class PartitionPlacementTest {
         }
         assertThat(hosts.host("r3").groups().get(0).serving())
                 .isInstanceOf(ServingState.NotServing.class);
-        assertThat(hosts.host("r3").readiness().toCompletableFuture().join().reason())
-                .isEqualTo("2 of 4 partitions serve");
+        // A node may be ready before the second partition has its majority, and then waits for it.
+        hosts.await(
+                () ->
+                        assertThat(hosts.host("r3").readiness().toCompletableFuture().join())
+                                .isEqualTo(new Readiness(true, "2 of 4 partitions serve")));
         assertAServiceIsAnswered(read);
     }
 
