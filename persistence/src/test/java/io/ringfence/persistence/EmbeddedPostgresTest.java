@@ -12,11 +12,14 @@ import io.ringfence.protocol.ReplicaId;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -239,6 +242,37 @@ class EmbeddedPostgresTest {
         OsProcess.signal("CONT", stopped);
         assertThat(next.get().adopted()).isTrue();
         assertThat(written(next.get().database())).isEmpty();
+    }
+
+    @Test
+    @Tag("ci")
+    void aLeftoverWithoutAPidFileIsWaitedForWhileItsStarterRuns() throws Exception {
+        EmbeddedPostgres.start(directory);
+        Path pidFile = cluster().directory().resolve("postmaster.pid");
+        Path aside = Files.move(pidFile, temporary.resolve("aside"));
+        // This shell has the command line of a pg_ctl, and runs until its input is closed.
+        String data = cluster().directory().toString();
+        Process starter =
+                new ProcessBuilder("sh", "-c", "read line", "/pg_ctl", "start", "-e", data).start();
+        FutureTask<EmbeddedPostgres> next =
+                new FutureTask<>(() -> EmbeddedPostgres.start(directory));
+        Thread adopting = new Thread(next);
+        try {
+            Eventually.until("it runs", () -> !cluster().processes().starters().isEmpty());
+            adopting.start();
+            Eventually.until("the next start waits", () -> next.isDone() || adopts(adopting));
+            Files.move(aside, pidFile, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            starter.getOutputStream().close();
+        }
+        assertThat(next.get().adopted()).isTrue();
+    }
+
+    /** Whether the thread has examined the leftover, and pauses. */
+    private static boolean adopts(Thread thread) {
+        List<String> methods =
+                Stream.of(thread.getStackTrace()).map(StackTraceElement::getMethodName).toList();
+        return methods.containsAll(List.of("takeOver", "pause"));
     }
 
     @Test

@@ -89,9 +89,9 @@ public record ServerProcesses(OptionalLong postmaster, List<Long> children, List
         return postmaster.isEmpty() && children.isEmpty() && starters.isEmpty();
     }
 
-    /** Whether a postmaster is about to start. */
+    /** Whether a postmaster is about to start, or has started and may not be ready yet. */
     boolean isStarting() {
-        return postmaster.isEmpty() && !starters.isEmpty();
+        return !starters.isEmpty();
     }
 
     public List<Long> all() {
