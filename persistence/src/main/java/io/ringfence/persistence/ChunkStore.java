@@ -62,8 +62,8 @@ public interface ChunkStore extends AutoCloseable {
     /**
      * Removes every snapshot and draft except {@code kept}, and returns the number of chunks
      * removed. Called at startup and after a newer snapshot was recorded. Keeps this store's open
-     * drafts and chunks written during the removal. To resume a transfer later, include it in
-     * {@code kept}.
+     * drafts, and a snapshot that is written to before the removal reaches it. To resume a transfer
+     * later, include it in {@code kept}.
      */
     CompletionStage<Long> removeAllBut(Collection<ChunkedSnapshot> kept);
 
