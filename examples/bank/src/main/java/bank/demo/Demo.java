@@ -2,7 +2,6 @@ package bank.demo;
 
 import io.ringfence.persistence.EmbeddedPostgres;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -113,7 +112,7 @@ public final class Demo {
         return data.resolve("r" + n + ".log");
     }
 
-    private void awaitDone(HttpRequest.Builder request) throws IOException, InterruptedException {
+    private void awaitDone(HttpRequest.Builder request) throws InterruptedException {
         while (!isDone(request.build())) {
             for (int n = 1; n <= NODES; n++) {
                 if (nodes.get(n - 1).isAlive()) continue;
@@ -124,10 +123,11 @@ public final class Demo {
         }
     }
 
-    private boolean isDone(HttpRequest request) throws IOException, InterruptedException {
+    /** The request must be safe to repeat. */
+    private boolean isDone(HttpRequest request) throws InterruptedException {
         try {
             return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
-        } catch (ConnectException notListeningYet) {
+        } catch (IOException noResponseYet) {
             return false;
         }
     }
