@@ -4,11 +4,14 @@ import static io.ringfence.ReplicaHostTest.databases;
 import static io.ringfence.ReplicaHostTest.settings;
 import static io.ringfence.ReplicaHostTest.value;
 import static io.ringfence.TestMember.TIMEOUT;
+import static java.lang.Thread.State.TIMED_WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
@@ -20,8 +23,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,6 +111,42 @@ class HostAloneTest {
         try (var counter = setup("").start()) {
             assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(1);
         }
+    }
+
+    /** Akka does not terminate an actor system whose creation is interrupted. */
+    @Test
+    @Tag("ci")
+    void aHostThatIsClosedWhileItCreatesAnActorSystemTerminatesThatSystem() throws Exception {
+        List<ActorSystem<?>> created = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> creatingAgain = new CompletableFuture<>();
+        CompletableFuture<Void> closing = new CompletableFuture<>();
+        Function<ActorSystemSetup, ActorSystem<?>> systems =
+                settings -> {
+                    if (!created.isEmpty()) {
+                        creatingAgain.complete(null);
+                        closing.join();
+                    }
+                    created.add(ActorSystem.create(Behaviors.empty(), "ringfence", settings));
+                    return created.get(created.size() - 1);
+                };
+        try (TestMember waiting = new TestMember(ConfigFactory.load());
+                var counter = setup("").withSystem(systems).start()) {
+            assertThat(value(counter.submit(new Add(1), TIMEOUT))).isEqualTo(1);
+            Cluster cluster = Cluster.get(counter.system());
+            cluster.manager().tell(new Down(cluster.selfMember().address()));
+            Thread closer = new Thread(counter::close);
+            try {
+                assertThat(creatingAgain).succeedsWithin(TIMEOUT);
+                closer.start();
+                waiting.await(() -> assertThat(closer.getState()).isEqualTo(TIMED_WAITING));
+            } finally {
+                closing.complete(null);
+            }
+            closer.join();
+        }
+        assertThat(created)
+                .hasSize(2)
+                .allSatisfy(system -> assertThat(system.getWhenTerminated()).isCompleted());
     }
 
     /** Counts the chunk store's threads, of which each actor system has two. */

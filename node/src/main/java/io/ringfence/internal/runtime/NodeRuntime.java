@@ -147,11 +147,19 @@ public final class NodeRuntime {
                 () -> SoleVoter.isThisNode(place, program.settings(place.seeds()), running));
     }
 
-    private ActorSystemRun start(Database running, Config settings, Ownership ownership) {
+    private ActorSystemRun start(Database running, Config settings, Ownership ownership)
+            throws InterruptedException {
         HostSetup host =
                 new HostSetup(
                         place.groups().size(), ownership, () -> database.reacquireOwnership(place));
-        ActorSystemRun run = new ActorSystemRun(place, settings, running, host, program);
+        ActorSystemRun run;
+        shutdown.beginCreation();
+        try {
+            run = new ActorSystemRun(place, settings, running, host, program);
+        } catch (RuntimeException e) {
+            shutdown.clearCurrent();
+            throw e;
+        }
         shutdown.setCurrent(run.system());
         try {
             run.startGroups(groups);

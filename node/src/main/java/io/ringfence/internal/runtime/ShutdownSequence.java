@@ -30,6 +30,7 @@ public final class ShutdownSequence {
     private final CountDownLatch requested = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private Optional<ActorSystem<?>> current = Optional.empty();
+    private boolean creating;
 
     private ShutdownSequence(Thread runner) {
         this.runner = runner;
@@ -103,21 +104,37 @@ public final class ShutdownSequence {
 
     private synchronized void request() {
         requested.countDown();
-        if (current.isPresent()) leave(current.get());
-        else runner.interrupt();
+        if (current.isPresent()) {
+            leave(current.get());
+        } else if (!creating) {
+            runner.interrupt();
+        }
     }
 
     private static void leave(ActorSystem<?> system) {
         CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.jvmExitReason());
     }
 
+    /**
+     * Defers a shutdown until {@link #setCurrent} or {@link #clearCurrent}. Akka does not terminate
+     * an actor system whose creation is interrupted, so its threads and its port would leak.
+     */
+    synchronized void beginCreation() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException("interrupted before the actor system was created");
+        }
+        creating = true;
+    }
+
     /** Sets the actor system that must leave the cluster on shutdown. */
     synchronized void setCurrent(ActorSystem<?> system) {
+        creating = false;
         current = Optional.of(system);
         if (requested()) leave(system);
     }
 
     synchronized void clearCurrent() {
+        creating = false;
         current = Optional.empty();
     }
 
