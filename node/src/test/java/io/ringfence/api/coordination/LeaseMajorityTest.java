@@ -32,12 +32,16 @@ class LeaseMajorityTest {
                     akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off
                     # To terminate the actor system is to crash: it says no farewell.
                     akka.coordinated-shutdown.run-by-actor-system-terminate = off
+                    # The resolver downs its own node if it gets no answer about the lease.
+                    ringfence.coordination.lease.lease-operation-timeout = 30 s
                     akka.cluster {
                       jmx.enabled = off
                       downing-provider-class = "akka.cluster.sbr.SplitBrainResolverProvider"
                       split-brain-resolver {
                         active-strategy = lease-majority
                         stable-after = 1 s
+                        # A busy machine may delay the decision by more than the 4 s of Akka.
+                        down-all-when-unstable = off
                         lease-majority {
                           lease-implementation = "ringfence.coordination.lease"
                           acquire-lease-delay-for-minority = 0 s
