@@ -1,6 +1,7 @@
 package io.ringfence.api.internal.client;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
@@ -39,6 +40,15 @@ public final class Callbacks {
     /** Runs the task after the callbacks of the outcomes that came so far, unless those block. */
     public void afterOutcomes(Runnable task) {
         outcomes.execute(task);
+    }
+
+    /**
+     * Returns a copy for the application, which completes on the same thread. A stage that is
+     * cancelled, or completed early, skips its own function. So a stage whose function sends a
+     * request or keeps a record must not be returned itself.
+     */
+    public static <T> CompletionStage<T> detached(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().copy();
     }
 
     /** Returns a copy of the stage that is already complete, or completes on a callback thread. */

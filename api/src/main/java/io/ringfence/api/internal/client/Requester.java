@@ -93,8 +93,8 @@ public final class Requester<C, R> {
     }
 
     public CompletionStage<Outcome<R>> submit(C command, InSession in, Duration within) {
-        return submissions.observe(
-                command, Metadata.NONE, all -> command(command, Optional.of(in), all, within));
+        return submissions.submit(
+                command, Map.of(), all -> command(command, Optional.of(in), all, within));
     }
 
     CompletionStage<Outcome<R>> command(

@@ -131,14 +131,14 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
             started = opening;
         }
         if (started == null) return nothingToClose();
-        return requester
-                .callbacks()
-                .until(deadline, started.copy(), null)
-                .thenCompose(
+        CompletableFuture<Outcome<OpenedSession>> inTime =
+                requester.callbacks().until(deadline, started.copy(), null);
+        return Callbacks.detached(
+                inTime.thenCompose(
                         open ->
                                 open == null
                                         ? closeOnceOpen(started)
-                                        : close(open, deadline.left()));
+                                        : close(open, deadline.left())));
     }
 
     private CompletionStage<Outcome<EntryId>> close(Outcome<OpenedSession> open, Duration within) {

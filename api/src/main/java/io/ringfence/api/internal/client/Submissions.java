@@ -26,7 +26,7 @@ public interface Submissions {
             Metadata metadata,
             Function<Metadata, CompletionStage<Outcome<R>>> send);
 
-    /** Like {@link #observe}, but rejects invalid metadata. */
+    /** Like {@link #observe}, but rejects invalid metadata, and the caller may cancel it. */
     default <R> CompletionStage<Outcome<R>> submit(
             Object command,
             Map<String, String> values,
@@ -37,6 +37,6 @@ public interface Submissions {
         } catch (IllegalArgumentException e) {
             return Requester.rejected(new Rejection.BadRequest(e.getMessage()));
         }
-        return observe(command, metadata, send);
+        return Callbacks.detached(observe(command, metadata, send));
     }
 }
