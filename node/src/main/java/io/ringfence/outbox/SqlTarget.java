@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -68,8 +69,8 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
     }
 
     @Override
-    public SqlTarget<E> in(Transactions others) {
-        return new SqlTarget<>(outbox, target, handler, Optional.of(others));
+    public SqlTarget<E> in(Function<DataSource, Transactions> others) {
+        return new SqlTarget<>(outbox, target, handler, Optional.of(others.apply(target)));
     }
 
     /** For tests, which have no group whose history the position could be checked against. */
@@ -94,7 +95,7 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         Position written =
                 transactions.isEmpty()
                         ? table.durably(work)
-                        : transactions.get().run(target, sql -> table.within(sql, work));
+                        : transactions.get().run(timeouts, sql -> table.within(sql, work));
         prepared.add(row);
         return written;
     }

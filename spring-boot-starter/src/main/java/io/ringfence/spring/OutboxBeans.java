@@ -39,29 +39,32 @@ final class OutboxBeans implements SmartLifecycle {
         running = true;
         for (String bean : machines.beans().getBeanNamesForType(Outbox.class)) {
             Outbox<?, ?> outbox = machines.beans().getBean(bean, Outbox.class);
-            registrations.add(deliver(groupOf(bean), outbox));
+            registrations.add(deliver(groupOf(bean), inSpringTransactions(bean, outbox)));
         }
     }
 
     @SuppressWarnings("unchecked") // groupOf has matched the types
-    private <E, C, R> Registration deliver(String group, Outbox<E, C> outbox) {
+    private <E, C, R> Registration deliver(String group, Outbox<E, C> handler) {
         EventSourced<?, C, E, R> machine =
                 (EventSourced<?, C, E, R>) machines.beans().getBean(group);
         HostedGroup<C, R> hosted = (HostedGroup<C, R>) machines.hosted(group);
-        Outbox<E, C> handler = inSpringTransactions(outbox);
         return hosted.partitions()
                 .map(all -> ((HostedPartitions<C, R>) all).deliver(machine, handler))
                 .orElseGet(() -> hosted.deliver(machine, handler));
     }
 
     @SuppressWarnings("unchecked") // the result of "in" is the same kind of handler
-    private <E, C> Outbox<E, C> inSpringTransactions(Outbox<E, C> outbox) {
+    private <E, C> Outbox<E, C> inSpringTransactions(String bean, Outbox<E, C> outbox) {
         if (SPRING_JDBC
                 && outbox instanceof Outbox.Batches<E, C> batches
                 && batches.handler() instanceof PositionedTarget<?> target) {
             return Outbox.batches(
                     outbox.name(),
-                    (Outbox.BatchHandler<E>) target.in(SpringTransactions.of(machines.beans())));
+                    (Outbox.BatchHandler<E>)
+                            target.in(
+                                    database ->
+                                            SpringTransactions.of(
+                                                    machines.beans(), bean, database)));
         }
         return outbox;
     }

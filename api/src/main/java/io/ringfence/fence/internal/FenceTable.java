@@ -89,24 +89,22 @@ public record FenceTable(
         }
     }
 
-    /** Like {@link #durably}, in a transaction that another party has just begun, and will end. */
+    /**
+     * Like {@link #durably}, in a transaction that another party has just begun, and will end. That
+     * party sets the network timeout.
+     */
     public <T> T within(Connection connection, Work<T> work) throws SQLException {
-        return timeouts.onNetwork(
-                connection,
-                sql -> {
-                    try (Statement statement = sql.createStatement()) {
-                        statement.execute(SETTINGS + timeouts.settings());
-                    }
-                    return work.on(sql);
-                });
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(SETTINGS + timeouts.settings());
+        }
+        return work.on(connection);
     }
 
     private <T> T inTransaction(Connection connection, Work<T> work) throws SQLException {
         boolean autoCommit = connection.getAutoCommit();
         connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(SETTINGS + timeouts.settings());
-            T result = work.on(connection);
+        try {
+            T result = within(connection, work);
             connection.commit();
             connection.setAutoCommit(autoCommit);
             return result;
@@ -120,7 +118,7 @@ public record FenceTable(
         try {
             connection.rollback();
             connection.setAutoCommit(autoCommit);
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             cause.addSuppressed(e);
         }
     }

@@ -13,7 +13,7 @@ public final class OpenConnections {
     private static final ThreadLocal<OpenConnections> OF_THREAD =
             ThreadLocal.withInitial(OpenConnections::new);
 
-    private final List<Connection> open = new ArrayList<>();
+    private final List<Use> open = new ArrayList<>();
     private boolean aborted;
 
     /** From now on this instance tracks the connections of the calling thread. */
@@ -21,27 +21,44 @@ public final class OpenConnections {
         OF_THREAD.set(this);
     }
 
-    /** Runs the work, during which {@link #abort} aborts the connection. */
-    static <T> T using(Connection connection, FenceTable.Work<T> work) throws SQLException {
-        OpenConnections own = OF_THREAD.get();
-        own.add(connection);
-        try {
-            return work.on(connection);
-        } finally {
-            own.remove(connection);
+    /** Until it is closed, its connection has a network timeout, and can be aborted. */
+    public final class Use implements AutoCloseable {
+        private final Connection connection;
+        private final int millisBefore;
+
+        private Use(Connection connection) throws SQLException {
+            this.connection = connection;
+            this.millisBefore = connection.getNetworkTimeout();
+        }
+
+        Connection connection() {
+            return connection;
+        }
+
+        /**
+         * Waits for an abort in progress, so that a pool gets no connection that is aborted late.
+         */
+        @Override
+        public void close() throws SQLException {
+            synchronized (OpenConnections.this) {
+                open.remove(this);
+            }
+            if (!connection.isClosed()) connection.setNetworkTimeout(Runnable::run, millisBefore);
         }
     }
 
-    private synchronized void add(Connection connection) throws SQLException {
-        if (aborted) throw new SQLException("the epoch has ended, or the call was abandoned");
-        open.add(connection);
+    /** A shorter network timeout of the connection stays. */
+    static Use use(Connection connection, int timeoutMillis) throws SQLException {
+        OpenConnections own = OF_THREAD.get();
+        return own.add(own.new Use(connection), timeoutMillis);
     }
 
-    /**
-     * Waits for an abort in progress, so that a pool never gets a connection that is aborted late.
-     */
-    private synchronized void remove(Connection connection) {
-        open.remove(connection);
+    private synchronized Use add(Use use, int millis) throws SQLException {
+        if (aborted) throw new SQLException("the epoch has ended, or the call was abandoned");
+        use.connection.setNetworkTimeout(
+                Runnable::run, use.millisBefore > 0 ? Math.min(use.millisBefore, millis) : millis);
+        open.add(use);
+        return use;
     }
 
     /**
@@ -52,7 +69,7 @@ public final class OpenConnections {
     public synchronized void abort() {
         aborted = true;
         try {
-            for (Connection each : open) each.abort(Runnable::run);
+            for (Use each : open) each.connection.abort(Runnable::run);
         } catch (SQLException e) {
             throw new IllegalStateException("the connection could not be aborted", e);
         }

@@ -28,18 +28,15 @@ public record SqlTimeouts(Duration statement) {
                 + lockMillis();
     }
 
-    /**
-     * Runs the work with a network timeout, and restores the connection's own timeout afterwards.
-     * The server's timeout comes first, because it leaves the connection usable.
-     */
-    <T> T onNetwork(Connection connection, FenceTable.Work<T> work) throws SQLException {
-        int before = connection.getNetworkTimeout();
-        int millis = (int) (statementMillis() + lockMillis());
-        connection.setNetworkTimeout(Runnable::run, before > 0 ? Math.min(before, millis) : millis);
-        try {
-            return OpenConnections.using(connection, work);
-        } finally {
-            if (!connection.isClosed()) connection.setNetworkTimeout(Runnable::run, before);
+    /** The server's timeout comes first, because it leaves the connection usable. */
+    public OpenConnections.Use use(Connection connection) throws SQLException {
+        return OpenConnections.use(connection, (int) (statementMillis() + lockMillis()));
+    }
+
+    /** Runs the work with a network timeout, and restores the connection's own afterwards. */
+    public <T> T onNetwork(Connection connection, FenceTable.Work<T> work) throws SQLException {
+        try (OpenConnections.Use use = use(connection)) {
+            return work.on(use.connection());
         }
     }
 }

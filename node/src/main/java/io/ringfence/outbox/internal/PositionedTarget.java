@@ -4,7 +4,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
 
 /**
  * A handler that stores its position together with the events.
@@ -35,5 +37,5 @@ public interface PositionedTarget<P> {
     Position write(Attempt attempt, List<P> events) throws SQLException;
 
     /** The same target, whose transactions a framework begins and ends. */
-    PositionedTarget<P> in(Transactions transactions);
+    PositionedTarget<P> in(Function<DataSource, Transactions> transactions);
 }
