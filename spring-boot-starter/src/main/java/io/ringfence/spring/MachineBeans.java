@@ -11,8 +11,11 @@ import io.ringfence.persistence.StartupException;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.aot.BeanRegistrationExcludeFilter;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RegisteredBean;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 
@@ -20,10 +23,19 @@ import org.springframework.core.ResolvableType;
 record MachineBeans(ConfigurableListableBeanFactory beans) {
     List<String> names() {
         return Stream.of(EventSourced.class, StateMachine.class)
-                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, false, false)))
+                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
+                .filter(this::isSingleton)
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /**
+     * Asks the definition, because the bean factory would create a {@link FactoryBean} to ask it.
+     */
+    private boolean isSingleton(String name) {
+        return !beans.containsBeanDefinition(name)
+                || beans.getMergedBeanDefinition(name).isSingleton();
     }
 
     boolean isPartitioned(String name) {
@@ -52,7 +64,11 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
     void defineClients() {
         for (String name : names()) {
             Class<?> type = isPartitioned(name) ? HostedPartitions.class : HostedGroup.class;
+            // A test may define the client itself.
+            if (beans.containsLocalBean(name + "Group") && beans.isTypeMatch(name + "Group", type))
+                continue;
             RootBeanDefinition client = new RootBeanDefinition(type);
+            client.setAttribute(AotFilter.class.getName(), true);
             client.setTargetType(clientType(type, typeOf(name)));
             client.setDependsOn(RingfenceAutoConfiguration.HOST);
             client.setInstanceSupplier(
@@ -61,6 +77,16 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
                                     ? hosted(name).partitions().orElseThrow()
                                     : hosted(name));
             ((BeanDefinitionRegistry) beans).registerBeanDefinition(name + "Group", client);
+        }
+    }
+
+    /**
+     * The clients are defined at each start: generated code cannot name types that are not public.
+     */
+    static final class AotFilter implements BeanRegistrationExcludeFilter {
+        @Override
+        public boolean isExcludedFromAotProcessing(RegisteredBean bean) {
+            return bean.getMergedBeanDefinition().hasAttribute(AotFilter.class.getName());
         }
     }
 
@@ -85,6 +111,11 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
                 beans.containsBeanDefinition(bean)
                         ? beans.getMergedBeanDefinition(bean).getResolvableType()
                         : ResolvableType.NONE;
-        return declared.resolve() == null ? ResolvableType.forClass(beans.getType(bean)) : declared;
+        if (FactoryBean.class.isAssignableFrom(declared.toClass())) {
+            declared = declared.as(FactoryBean.class).getGeneric();
+        }
+        return declared.toClass() == Object.class
+                ? ResolvableType.forClass(beans.getType(bean))
+                : declared;
     }
 }

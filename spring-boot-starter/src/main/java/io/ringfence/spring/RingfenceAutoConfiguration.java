@@ -1,6 +1,8 @@
 package io.ringfence.spring;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
@@ -16,13 +18,15 @@ import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.StartupException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -31,6 +35,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 
 /**
@@ -60,7 +66,8 @@ public final class RingfenceAutoConfiguration {
     SmartInitializingSingleton ringfenceUnusedSettings(
             ConfigurableListableBeanFactory beans, Environment environment) {
         return () -> {
-            if (beans.getBeanNamesForType(StarterNode.class).length == 0) {
+            if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, StarterNode.class).length
+                    == 0) {
                 new SpringSettings(environment).requireNone();
             }
         };
@@ -78,19 +85,46 @@ public final class RingfenceAutoConfiguration {
         interface OfCommands {}
     }
 
+    /** Never lazy: the other nodes and the operators need this node before its first request. */
+    @Lazy(false)
     @Configuration(proxyBeanMethods = false)
     @Conditional(OnMachine.class)
     @ConditionalOnMissingBean(ReplicaHost.class)
     @Import({Boot3Health.class, Boot4Health.class})
     static final class Replica {
+        /** Runs before a test's overrides, such as {@code @MockitoBean}, look for the clients. */
         @Bean
-        static BeanFactoryPostProcessor ringfenceClients() {
-            return beans -> new MachineBeans(beans).defineClients();
+        static BeanDefinitionRegistryPostProcessor ringfenceClients() {
+            return beans ->
+                    new MachineBeans((ConfigurableListableBeanFactory) beans).defineClients();
         }
 
         @Bean
         StarterNode ringfenceNode(Environment environment) throws IOException {
-            return new StarterNode(new SpringSettings(environment).read());
+            Config settings = new SpringSettings(environment).read();
+            return new StarterNode(
+                    isTraining()
+                            ? settings.withValue(
+                                    "ringfence.node.temporary", ConfigValueFactory.fromAnyRef(true))
+                            : settings);
+        }
+
+        /** In a training run, Spring halts the JVM once all beans exist, and closes none. */
+        private static boolean isTraining() {
+            return "onRefresh"
+                    .equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
+        }
+
+        @Bean
+        SmartInitializingSingleton ringfenceTraining(StarterNode node, ReplicaHost<?, ?> host) {
+            return () -> {
+                if (!isTraining()) return;
+                try (node) {
+                    host.close();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            };
         }
 
         @Bean(HOST)
@@ -128,7 +162,10 @@ public final class RingfenceAutoConfiguration {
                         machines.group(name, node::partitions).withVoters(node.voters());
                 setup = setup == null ? node.setup(group) : setup.withGroup(group);
             }
-            return setup;
+            if (setup != null) return setup;
+            throw new StartupException(
+                    "a state machine must be a singleton bean of the context that has the starter's"
+                            + " auto-configuration, and not of its parent");
         }
 
         /** Null, which is no bean, if the server is turned off. */
