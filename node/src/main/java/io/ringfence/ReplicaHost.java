@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import io.ringfence.Ringfence.Afterwards;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.internal.config.ConfigLists;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -94,6 +96,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     private final NodeProgram program;
     private final Thread runner;
     private final ShutdownSequence shutdown;
+    private final CompletableFuture<Afterwards> ended = new CompletableFuture<>();
     private volatile ActorSystem<?> system;
     private volatile List<CompletionStage<Optional<String>>> verdicts = List.of();
 
@@ -233,11 +236,11 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     /** A replica that takes longer to read its journal is refused later, and stops this node. */
     private void requireAccepted() throws InterruptedException {
         Deadline end = Deadline.after(VERDICT_WAIT);
-        CompletionStage<Optional<String>> ended =
+        CompletionStage<Optional<String>> terminated =
                 system.getWhenTerminated().thenApply(done -> Optional.empty());
         for (CompletionStage<Optional<String>> each : verdicts) {
             BlockingQueue<Optional<String>> verdict = new ArrayBlockingQueue<>(1);
-            each.acceptEither(ended, verdict::add);
+            each.acceptEither(terminated, verdict::add);
             Optional<String> refusal = verdict.poll(end.left().toNanos(), TimeUnit.NANOSECONDS);
             if (refusal != null && refusal.isPresent()) throw new StartupException(refusal.get());
         }
@@ -406,10 +409,20 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         return system;
     }
 
+    /**
+     * Completes when the host has stopped by itself, so that the application can exit: with {@code
+     * END} if its last replica was removed from its group, or its actor system was terminated, and
+     * with {@code FAIL} if it needs an operator. The log says why. {@link #close} does not complete
+     * it.
+     */
+    public CompletionStage<Afterwards> whenEnded() {
+        return ended.copy();
+    }
+
     /** The program of an application, whose nodes are its seeds. */
     private final class Program implements NodeProgram {
         @Override
-        public Config settings(List<HostPort> seeds) {
+        public Config settings(List<HostPort> seeds, String own) {
             if (suppliesSystem()) return settings;
             String start = "akka://ringfence@";
             List<String> names = seeds.stream().map(seed -> start + seed).toList();
@@ -464,15 +477,20 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     private void run() {
         boolean interrupted = false;
+        boolean clean = false;
         try {
-            runtime.run();
+            clean = runtime.run();
         } catch (InterruptedException e) {
             interrupted = true;
         } catch (StartupException e) {
             LOG.error("this node shuts down: {}", e.getMessage());
             all.forEach(each -> each.unavailable(new ServingState.Poisoned(e.getMessage())));
         } finally {
-            release(interrupted);
+            try {
+                release(interrupted);
+            } finally {
+                if (!isClosing()) ended.complete(clean ? Afterwards.END : Afterwards.FAIL);
+            }
         }
     }
 

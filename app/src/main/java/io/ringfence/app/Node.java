@@ -62,7 +62,7 @@ public final class Node {
      * @throws io.ringfence.http.HttpException when the HTTP server cannot start
      */
     public int run() throws InterruptedException {
-        Config overrides = settings.overrides(settings.seeds());
+        Config overrides = settings.overrides(settings.seeds(), settings.cluster().toString());
         try (metrics) {
             boolean clusterTls = ClusterTls.validateAndIsEnabled(RingfenceConfig.load(overrides));
             SecurityWarnings.warnings(settings, clusterTls).forEach(LOG::warn);
@@ -107,9 +107,9 @@ public final class Node {
         }
 
         @Override
-        public Config settings(List<HostPort> seeds) {
+        public Config settings(List<HostPort> seeds, String own) {
             Config status = StatusSettings.of(settings, http.orElseThrow().port());
-            return RingfenceConfig.load(status.withFallback(settings.overrides(seeds)));
+            return RingfenceConfig.load(status.withFallback(settings.overrides(seeds, own)));
         }
 
         @Override

@@ -145,8 +145,8 @@ public record NodeSettings(
         return Group.of(GROUP, Suite.machine()).withVoters(voters);
     }
 
-    private boolean isFirstSeed(List<HostPort> orderedSeeds) {
-        return orderedSeeds.isEmpty() || orderedSeeds.get(0).equals(cluster);
+    private static boolean isFirstSeed(List<HostPort> orderedSeeds, String own) {
+        return orderedSeeds.isEmpty() || orderedSeeds.get(0).toString().equals(own);
     }
 
     /**
@@ -163,8 +163,9 @@ public record NodeSettings(
      * Settings of the actor system that override the reference configuration.
      *
      * @param orderedSeeds the seeds; only the first may bootstrap the cluster
+     * @param own the address of this node, as the seeds have it
      */
-    Config overrides(List<HostPort> orderedSeeds) {
+    Config overrides(List<HostPort> orderedSeeds, String own) {
         Config ours =
                 ConfigFactory.parseMap(
                         Map.of(
@@ -188,7 +189,7 @@ public record NodeSettings(
                 .withFallback(Bootstrap.overrides(this))
                 .withFallback(file)
                 .withFallback(INSPECTED)
-                .withFallback(isFirstSeed(orderedSeeds) ? ConfigFactory.empty() : JOINING);
+                .withFallback(isFirstSeed(orderedSeeds, own) ? ConfigFactory.empty() : JOINING);
     }
 
     private static Config listening(HostPort bind) {

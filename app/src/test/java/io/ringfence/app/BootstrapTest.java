@@ -139,7 +139,9 @@ class BootstrapTest {
     /** Opens a node that has not started discovery yet. */
     private Running open(String replica) {
         NodeSettings settings = settings(replica);
-        Config config = RingfenceConfig.load(settings.overrides(settings.seeds()));
+        Config config =
+                RingfenceConfig.load(
+                        settings.overrides(settings.seeds(), settings.cluster().toString()));
         LiveGroup live = LiveGroup.down("the node is starting");
         NodeMetrics metrics = NodeMetrics.start();
         HttpListening listening = listening(settings.http().port());

@@ -89,12 +89,12 @@ final class ActorSystemRun {
     }
 
     /** Waits until the actor system terminates, and returns what to do next. */
-    Afterwards await(NodeDatabase databases) throws InterruptedException {
+    Afterwards await(NodeDatabase databases, NodeName name) throws InterruptedException {
         IsolationMonitor isolation = new IsolationMonitor(place, system, program::nodes);
         ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
         try {
             watch.scheduleWithFixedDelay(
-                    new LoggingRunnable(() -> monitor(databases, isolation)),
+                    new LoggingRunnable(() -> monitor(databases, name, isolation)),
                     WATCH_SECONDS,
                     WATCH_SECONDS,
                     TimeUnit.SECONDS);
@@ -109,11 +109,12 @@ final class ActorSystemRun {
     }
 
     /** Restarts a stopped embedded database, and leaves an isolated cluster. */
-    private void monitor(NodeDatabase databases, IsolationMonitor isolation) {
+    private void monitor(NodeDatabase databases, NodeName name, IsolationMonitor isolation) {
         if (CoordinatedShutdown.get(system).getShutdownReason().isPresent()) return;
         try {
             boolean moved = !databases.running().equals(database);
             if (moved) rejoin("the database has another address now");
+            else if (name.hasResolvedSince(place)) rejoin("a seed resolves to this node now");
             else isolation.reasonToLeave(System.nanoTime()).ifPresent(this::downSelf);
         } catch (StartupException e) {
             LOG.warn("{}", e.getMessage());

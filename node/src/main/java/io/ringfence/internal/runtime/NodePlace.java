@@ -20,6 +20,10 @@ public record NodePlace(
         this(List.of(roster.group()), roster, replica, own, seeds);
     }
 
+    boolean isSeed() {
+        return seeds.stream().anyMatch(seed -> seed.toString().equals(own));
+    }
+
     List<String> persistenceIds() {
         return groups.stream().map(group -> Journal.persistenceId(group, replica)).toList();
     }

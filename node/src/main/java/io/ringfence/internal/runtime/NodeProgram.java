@@ -18,8 +18,9 @@ public interface NodeProgram {
      * The settings of the next actor system, except those of the journal.
      *
      * @param seeds the first seed may bootstrap the cluster
+     * @param own the address of this node, as the seeds have it if they list the node
      */
-    Config settings(List<HostPort> seeds);
+    Config settings(List<HostPort> seeds, String own);
 
     /**
      * Whether the application creates the actor systems. If so, the cluster is the application's

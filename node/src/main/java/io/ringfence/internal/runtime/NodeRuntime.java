@@ -28,12 +28,13 @@ public final class NodeRuntime {
     private static final Duration DATABASE_LIMIT = Duration.ofSeconds(30);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
-    private final NodePlace place;
+    private final NodeName name;
     private final NodeDatabase database;
     private final ShutdownSequence shutdown;
     private final NodeProgram program;
     private final Consumer<ActorSystem<?>> groups;
     private final Consumer<String> unavailable;
+    private NodePlace place;
     private ActorSystemRun current;
 
     /**
@@ -47,6 +48,7 @@ public final class NodeRuntime {
             NodeProgram program,
             Consumer<ActorSystem<?>> groups,
             Consumer<String> unavailable) {
+        this.name = new NodeName(place, !program.suppliesSystem());
         this.place = place;
         this.database = database;
         this.shutdown = shutdown;
@@ -73,13 +75,16 @@ public final class NodeRuntime {
      */
     public void start() throws InterruptedException {
         Database running = prepareDatabase();
-        Config settings = program.settings(place.seeds());
+        Config settings = givenSettings();
         if (GuestConfig.isGuest(settings)) {
             for (String group : place.groups()) {
                 StoredState.checkSizes(group, place.replica(), settings, running);
             }
         }
         program.check(group -> StoredState.read(group, place.replica(), settings, running));
+        name.warnOfDnsCache();
+        name.awaitAddress(settings, shutdown);
+        place = name.place(settings);
         current = start(running, settings(place.seeds(), false), database.acquireOwnership(place));
     }
 
@@ -92,6 +97,14 @@ public final class NodeRuntime {
         Afterwards afterwards = await();
         while (afterwards == Afterwards.REJOIN && !shutdown.requested()) {
             unavailable.accept("the node has left the cluster, and is joining it again");
+            if (current.joinFailed() && !place.isSeed() && !place.seeds().isEmpty()) {
+                LOG.warn(
+                        "no cluster responds at {}, and this node, {}, is none of these seeds."
+                            + " Check that they run, and that each resolves to the host and port of"
+                            + " its node",
+                        place.seeds(),
+                        place.own());
+            }
             LOG.info("joining the cluster again");
             current = startAgain(current.joinFailed());
             afterwards = await();
@@ -105,7 +118,7 @@ public final class NodeRuntime {
 
     private Afterwards await() throws InterruptedException {
         try {
-            return current.await(database);
+            return current.await(database, name);
         } finally {
             shutdown.clearCurrent();
         }
@@ -122,6 +135,7 @@ public final class NodeRuntime {
 
     private ActorSystemRun start(boolean joinFailed) throws InterruptedException {
         Database running = prepareDatabase();
+        place = name.place(givenSettings());
         List<HostPort> seeds =
                 program.suppliesSystem() ? place.seeds() : inOrder(running, joinFailed);
         // Finding the cluster takes a while, in which the database session may end.
@@ -132,10 +146,14 @@ public final class NodeRuntime {
      * After a failed join, listening seeds have had enough time, so their timeout is not raised.
      */
     private Config settings(List<HostPort> seeds, boolean joinFailed) {
-        Config settings = program.settings(seeds);
+        Config settings = name.settingsAt(place, program.settings(seeds, place.own()));
         if (program.suppliesSystem()) return settings;
         Config patient = SeedOrder.withJoinTimeout(settings, place.groups().size());
         return joinFailed ? patient : SeedOrder.withSeedTimeout(patient, place, seeds);
+    }
+
+    private Config givenSettings() {
+        return program.settings(place.seeds(), place.own());
     }
 
     private List<HostPort> inOrder(Database running, boolean joinFailed)
@@ -144,7 +162,7 @@ public final class NodeRuntime {
                 place,
                 joinFailed,
                 shutdown,
-                () -> SoleVoter.isThisNode(place, program.settings(place.seeds()), running));
+                () -> SoleVoter.isThisNode(place, givenSettings(), running));
     }
 
     private ActorSystemRun start(Database running, Config settings, Ownership ownership)
