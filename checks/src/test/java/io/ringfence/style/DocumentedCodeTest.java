@@ -222,6 +222,15 @@ class DocumentedCodeTest {
                                 .replace("ringfence-node", "ringfence-spring-boot-starter"));
     }
 
+    /** {@code SpringExampleIT} runs all blocks of that page that are marked as {@code yaml}. */
+    @Test
+    void noYamlIsOutOfReachOfTheTests() {
+        assertThat(Pages.manual())
+                .filteredOn(page -> !blocks(page, "ya?ml").isEmpty())
+                .containsExactly(SPRING);
+        assertThat(blocks(SPRING, "(?:yml|properties)")).isEmpty();
+    }
+
     @Test
     void theCodeForPartitionsIsThatOfTheBank() {
         String bank =

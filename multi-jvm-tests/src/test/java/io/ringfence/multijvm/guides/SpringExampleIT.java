@@ -36,11 +36,25 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** {@code examples/spring-boot} as three fat jars, with one SQL database and a real tracer. */
+/**
+ * {@code examples/spring-boot} as three fat jars with the manual's YAML, one SQL database and a
+ * real tracer. Each has a hosts file of its own.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SpringExampleIT {
     private static final Path PROJECT = Path.of("target", "spring-example").toAbsolutePath();
     private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
+    private static final String NAMES =
+            """
+            127.0.0.1 localhost jobs-0.jobs
+            127.0.0.2 jobs-1.jobs
+            127.0.0.3 jobs-2.jobs
+            """;
+    private static final String POD =
+            "env REPLICA=r%1$d POD_IP=127.0.0.%1$d java -Djdk.net.hosts.file=hosts-%1$d"
+                    + " -Djava.security.properties=dns.security -jar target/jobs-1.jar"
+                    + " --spring.config.import=file:three.yml"
+                    + " --ringfence.node.data-dir=ringfence-data/r%1$d";
     private static final int JOBS = 60;
     private static final Map<String, SpringNode> NODES = new ConcurrentHashMap<>();
 
@@ -63,24 +77,41 @@ class SpringExampleIT {
         build();
         receiver = new JobsReceiver();
         database = new OwnDatabase(PROJECT.resolve("sql"));
+        int port = Ports.free();
+        Files.writeString(
+                PROJECT.resolve("three.yml"),
+                SpringProject.manualYaml(true).replace("25520", "" + port));
+        Files.writeString(PROJECT.resolve("dns.security"), "networkaddress.cache.negative.ttl=1");
+        hosts(1, NAMES);
+        // DNS still has the address of the previous pod, but the pod knows its own full name.
+        hosts(2, NAMES.replace("127.0.0.2", "127.0.0.9") + "127.0.0.2 jobs-1.jobs.shop.svc\n");
+        hosts(3, NAMES.replace("jobs-2.jobs", "unnamed"));
+        start(1, port);
+        assertThat(NODES.get("r1").awaitReadiness(503)).contains("OUT_OF_SERVICE", "reason");
+        NODES.get("r1").awaitOutput("start Java with -Dsun.net.inetaddr.ttl");
+        start(2, port);
+        start(3, port);
+        NODES.get("r3").awaitOutput("Remoting started");
+        hosts(3, NAMES);
+        NODES.get("r3").awaitOutput("takes the name jobs-2.jobs");
+        NODES.values()
+                .forEach(node -> assertThat(node.awaitReadiness(200)).contains("serving in epoch"));
+    }
+
+    private static void hosts(int node, String names) throws IOException {
+        Files.writeString(PROJECT.resolve("hosts-" + node), names);
+    }
+
+    private static void start(int node, int port) {
         Database sql = database.database();
-        int seed = Ports.free();
         String command =
-                SpringProject.JAR
+                POD.formatted(node)
                         + receiver.options()
-                        + " --ringfence.voters=r1,r2,r3 --ringfence.node.seeds=127.0.0.1:"
-                        + seed
                         + (" '--spring.datasource.url=%s' '--spring.datasource.username=%s'"
                                         + " '--spring.datasource.password=%s'")
                                 .formatted(sql.jdbcUrl(), sql.user(), sql.password())
-                        + " --spring.datasource.hikari.maximum-pool-size=2 --ringfence.replica=";
-        NODES.put("r1", new SpringNode(PROJECT, command + "r1", "r1", seed));
-        assertThat(NODES.get("r1").awaitReadiness(503)).contains("OUT_OF_SERVICE", "reason");
-        for (String id : List.of("r2", "r3")) {
-            NODES.put(id, new SpringNode(PROJECT, command + id, id, Ports.free()));
-        }
-        NODES.values()
-                .forEach(node -> assertThat(node.awaitReadiness(200)).contains("serving in epoch"));
+                        + " --spring.datasource.hikari.maximum-pool-size=2";
+        NODES.put("r" + node, new SpringNode(PROJECT, command, "r" + node, port));
     }
 
     @AfterAll

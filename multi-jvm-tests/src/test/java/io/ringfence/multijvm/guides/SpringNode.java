@@ -62,6 +62,14 @@ final class SpringNode implements AutoCloseable {
         return "http://127.0.0.1:" + pagePort + "/";
     }
 
+    void awaitOutput(String text) {
+        Await.until(
+                "the log has " + text,
+                TestCluster.FORMING,
+                () -> terminal.output().contains(text),
+                terminal::output);
+    }
+
     String awaitReadiness(int status) {
         AtomicReference<Response> last = new AtomicReference<>();
         Await.until(
@@ -127,11 +135,7 @@ final class SpringNode implements AutoCloseable {
             var answer = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             assertThat(answer.readLine()).startsWith("HTTP/1.1 100");
             terminal.terminate();
-            Await.until(
-                    "Spring begins its shutdown",
-                    TestCluster.FAILOVER,
-                    () -> terminal.output().contains("Commencing graceful shutdown"),
-                    terminal::output);
+            awaitOutput("Commencing graceful shutdown");
             socket.getOutputStream().write("worker=w".getBytes(UTF_8));
             String response = answer.lines().collect(Collectors.joining("\n"));
             terminal.exitCode();

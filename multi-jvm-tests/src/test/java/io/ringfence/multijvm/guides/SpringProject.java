@@ -5,16 +5,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** A copy of {@code examples/spring-boot}, with one more test, which uses the remaining modules. */
+/**
+ * A copy of {@code examples/spring-boot}, with the manual's YAML, and with one more test, which
+ * uses the remaining modules.
+ */
 final class SpringProject {
     static final String JAR = "java -jar target/jobs-1.jar";
 
+    private static final String SETTINGS = "src/main/resources/application.yml";
     private static final String DEPENDENCY =
             "<dependency><groupId>%s</groupId><artifactId>%s</artifactId>"
                     + "<scope>%s</scope></dependency>";
 
     private SpringProject() {}
+
+    /** The manual's YAML for a group of several nodes, or else all its other YAML. */
+    static String manualYaml(boolean ofSeveralNodes) throws IOException {
+        return Pattern.compile("(?ms)^```yaml\n(.*?)^```$")
+                .matcher(Files.readString(Path.of("../docs/use/spring-boot.md")))
+                .results()
+                .map(block -> "---\n" + block.group(1))
+                .filter(yaml -> yaml.contains("voters:") == ofSeveralNodes)
+                .collect(Collectors.joining());
+    }
 
     /**
      * @param boot the version of Spring Boot; empty for that of the example
@@ -37,8 +53,13 @@ final class SpringProject {
         String pom =
                 Files.readString(root.resolve("pom.xml"))
                         .replace("\n    </dependencies>", more + "</dependencies>");
+        // The example's own probes would hide an omission in the manual.
+        String settings =
+                Files.readString(root.resolve(SETTINGS)).replaceAll(".*(probes|readiness).*\n", "");
         project.write(
                 Map.of(
+                        SETTINGS,
+                        settings + manualYaml(false),
                         "pom.xml",
                         boot.isEmpty()
                                 ? pom
