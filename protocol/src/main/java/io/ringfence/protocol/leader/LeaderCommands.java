@@ -217,15 +217,12 @@ final class LeaderCommands {
             reject(step, m, new Rejection.BadRequest(invalid.get()));
             return;
         }
+        DecidingState<?> state = deciding(r).orElseThrow();
+        Acknowledgement stored = m.acknowledgement();
+        if (rules.shortensErrors())
+            stored = state.machine().limits().fitted(state.effects(), stored);
         Acknowledged result =
-                deciding(r)
-                        .orElseThrow()
-                        .acknowledge(
-                                nextId(step),
-                                stamp,
-                                m.acknowledgement(),
-                                m.command(),
-                                r.log().version());
+                state.acknowledge(nextId(step), stamp, stored, m.command(), r.log().version());
         if (result instanceof Acknowledged.Accepted accepted) {
             accept(step, m, accepted.prepared());
         } else {

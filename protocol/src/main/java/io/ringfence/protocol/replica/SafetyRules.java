@@ -451,6 +451,11 @@ public class SafetyRules {
         return !accepted;
     }
 
+    /** The error of a dead letter takes only the room that its outbox has (ADR 0065). */
+    public boolean shortensErrors() {
+        return true;
+    }
+
     /**
      * How a full group counts the growth of a message. A message may use the heap up to the last
      * mark, because what fills the heap may be the messages themselves.

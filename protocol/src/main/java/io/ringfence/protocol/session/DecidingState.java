@@ -123,7 +123,12 @@ public record DecidingState<S>(
         if (envelope.isPresent()) return receive(command, envelope.get(), version);
         return once(
                 command,
-                () -> checked(readable(machine.decide(state, command, version, format)), ""));
+                () ->
+                        checked(
+                                readable(machine.decide(state, command, version, format)),
+                                command.metadata(),
+                                "",
+                                0));
     }
 
     @Override
@@ -283,14 +288,17 @@ public record DecidingState<S>(
     /**
      * Turns a decision that publishes to a full outbox into a rejection.
      *
-     * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain.
-     *     A parked message is accepted work, and has no limit
+     * @param drained the outbox from which the same entry removes {@code freedBytes}. A parked
+     *     message is accepted work, and has no limit
      */
-    private EncodedDecision<S> checked(EncodedDecision<S> decision, String exempt) {
+    private EncodedDecision<S> checked(
+            EncodedDecision<S> decision, Metadata metadata, String drained, long freedBytes) {
         List<String> outboxes = decision.effects().outboxes();
-        if (outboxes.isEmpty() || Envelope.holdsCommands(exempt)) return decision;
+        if (outboxes.isEmpty() || Envelope.holdsCommands(drained)) return decision;
+        long bytes = 0;
+        for (Payload event : decision.events()) bytes += OutboxEvent.sizeBytes(event, metadata);
         return machine.limits()
-                .outboxRefusal(effects, outboxes, exempt)
+                .outboxRefusal(effects, outboxes, bytes, drained, freedBytes)
                 .map(
                         why ->
                                 EncodedDecision.refused(why, state)
@@ -327,7 +335,9 @@ public record DecidingState<S>(
                         readable(
                                 machine.onTimer(
                                         state, timer.key(), id, stampMillis, version, format)),
-                        "");
+                        Metadata.NONE,
+                        "",
+                        0);
         Supplier<Growth> growth =
                 () -> growth(made.after(), made.effects().firing(timer.key(), stampMillis));
         EncodedDecision<S> decision =
@@ -383,7 +393,12 @@ public record DecidingState<S>(
             EncodedDecision<S> made =
                     forwarded(outbox, command.get())
                             .orElseGet(() -> machine.decide(state, entry, version, format));
-            decision = checked(readable(withoutReply(made)), outbox);
+            decision =
+                    checked(
+                            readable(withoutReply(made)),
+                            metadata,
+                            outbox,
+                            event.get().sizeBytes());
         }
         if (decision.refusal().isPresent()) {
             String why = decision.refusal().get();

@@ -1,5 +1,7 @@
 package io.ringfence.protocol.session;
 
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
@@ -12,7 +14,8 @@ import java.util.Optional;
  * only to decisions that add something, so a state that exceeds them can shrink.
  *
  * @param outboxBytes an outbox of this size or more takes no further events
- * @param outboxesBytes the same for all outboxes together
+ * @param outboxesBytes what all outboxes share; each may take three quarters of what the others
+ *     leave
  * @param timerBytes no timer is added to timers of this size or more
  */
 public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerBytes) {
@@ -21,64 +24,115 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
     /** How many outboxes may contain events at a time. Each has metrics and a status. */
     public static final int OUTBOXES_MAX = 256;
 
+    /** How many times its limit an outbox may hold because of one decision, or of its handler. */
+    private static final int OVERDRAFT_MAX = 4;
+
+    private static final String SETTINGS = " bytes (ringfence.outbox.size, ringfence.heap.budget)";
+    private static final String CUT = "...";
+
     /** Limits only the size of each outbox. */
     public static EffectsLimits ofOutbox(long bytes) {
         return new EffectsLimits(bytes, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /**
-     * Why a decision may not publish to those outboxes.
-     *
-     * @param exempt the outbox that the same entry acknowledges, which could otherwise never drain
+     * The size at which that outbox is full. Whatever the others hold, it keeps a part of its own,
+     * and what one of them holds beyond {@link #outboxBytes} takes nothing from it.
      */
-    Optional<String> outboxRefusal(PendingEffects pending, Iterable<String> names, String exempt) {
-        int count = 0;
-        long taken = 0;
+    private long limit(PendingEffects pending, String name) {
+        if (outboxesBytes == Long.MAX_VALUE) return outboxBytes;
+        long left = outboxesBytes;
         for (var each : pending.outboxes().entrySet()) {
             // Messages have their own limit, or a receiver that is down would stop all publishing.
-            if (Envelope.holdsCommands(each.getKey())) continue;
-            count++;
-            taken += each.getValue().sizeBytes();
+            if (Envelope.holdsCommands(each.getKey()) || each.getKey().equals(name)) continue;
+            left -= Math.min(each.getValue().sizeBytes(), outboxBytes);
         }
+        return Math.min(outboxBytes, Math.max(left / 4 * 3, outboxesBytes / OUTBOXES_MAX));
+    }
+
+    /**
+     * Why a decision may not add that many bytes to each of those outboxes.
+     *
+     * @param drained the outbox whose event the same entry removes; empty without one
+     * @param freedBytes the size of that event
+     */
+    Optional<String> outboxRefusal(
+            PendingEffects pending,
+            List<String> names,
+            long bytes,
+            String drained,
+            long freedBytes) {
+        int count = 0;
+        for (String each : pending.outboxes().keySet()) if (!Envelope.holdsCommands(each)) count++;
         for (String name : names) {
-            if (name.equals(exempt)) continue;
             OutboxQueue outbox = pending.outbox(name);
-            if (outbox.sizeBytes() >= outboxBytes) return Optional.of(full(name, outbox));
-            if (outbox.isEmpty() && ++count > OUTBOXES_MAX) {
-                return Optional.of(
-                        "the outbox "
-                                + name
-                                + " cannot be used: at most "
-                                + OUTBOXES_MAX
-                                + " outboxes may contain events at a time");
+            // A handler's command frees its own event, and may be what drains the other outboxes.
+            long limit = drained.isEmpty() ? limit(pending, name) : outboxBytes;
+            long after = outbox.sizeBytes() + bytes;
+            boolean fits;
+            if (name.equals(drained)) {
+                // Otherwise a full outbox could never drain. Messages may have filled it further.
+                fits =
+                        bytes <= freedBytes
+                                || mayOverdraw(after - freedBytes)
+                                || hasReceived(pending);
+            } else if (outbox.isEmpty()) {
+                if (++count > OUTBOXES_MAX) return Optional.of(oneTooMany(name));
+                fits = mayOverdraw(after);
+            } else if (outbox.sizeBytes() >= limit) {
+                return Optional.of("the outbox " + name + " is full: " + usage(outbox, limit));
+            } else {
+                fits = after - limit <= limit / 3;
             }
-            // A handler's command frees its own event, and may be what drains the outboxes.
-            if (exempt.isEmpty() && taken >= outboxesBytes) {
-                return Optional.of(
-                        "the outboxes are full: their undelivered events take "
-                                + taken
-                                + " bytes, and the limit is "
-                                + outboxesBytes
-                                + " bytes (ringfence.heap.budget)");
-            }
+            if (fits) continue;
+            return Optional.of(
+                    ("the outbox " + name + " has no room for the " + bytes + " bytes of this")
+                            + (" decision: " + usage(outbox, limit))
+                            + ". Publish fewer events at a time, or raise the limit");
         }
         return Optional.empty();
     }
 
-    private String full(String name, OutboxQueue outbox) {
-        return "the outbox "
-                + name
-                + " is full: "
-                + outbox.size()
-                + " undelivered events"
-                + (outbox.deadLetters().isEmpty()
-                        ? ""
-                        : " and " + outbox.deadLetters().size() + " dead letters")
-                + " take "
-                + outbox.sizeBytes()
-                + " bytes, and the limit is "
-                + outboxBytes
-                + " bytes (ringfence.outbox.size, ringfence.heap.budget)";
+    private boolean mayOverdraw(long bytes) {
+        return bytes / OVERDRAFT_MAX < outboxBytes;
+    }
+
+    private static boolean hasReceived(PendingEffects pending) {
+        return pending.written().keySet().stream().anyMatch(Envelope::isInbox);
+    }
+
+    private static String oneTooMany(String name) {
+        return ("the outbox " + name + " cannot be used: at most " + OUTBOXES_MAX)
+                + " outboxes may contain events at a time";
+    }
+
+    private String usage(OutboxQueue outbox, long limit) {
+        int dead = outbox.deadLetters().size();
+        return (outbox.size() + " undelivered events")
+                + (dead == 0 ? "" : " and " + dead + " dead letters")
+                + (" take " + outbox.sizeBytes() + " bytes, and ")
+                + (limit < outboxBytes ? "beside the other outboxes " : "")
+                + ("the limit is " + limit + SETTINGS);
+    }
+
+    /**
+     * Shortens the error of a dead letter to the room in its outbox, so that an event can always be
+     * given up (ADR 0065). Above half of the limit, the waiting events divide that room. The first
+     * dead letter keeps its error, so that the operator has one.
+     */
+    public Acknowledgement fitted(PendingEffects pending, Acknowledgement dead) {
+        String error = dead.cause().error();
+        if (error.isEmpty() || Envelope.holdsCommands(dead.outbox())) return dead;
+        OutboxQueue outbox = pending.outbox(dead.outbox());
+        long limit = limit(pending, dead.outbox());
+        int sharing = outbox.sizeBytes() < limit / 2 ? 1 : Math.max(1, outbox.size());
+        long chars = (limit - outbox.sizeBytes()) / sharing / Character.BYTES;
+        if (error.length() <= chars || outbox.deadLetters().isEmpty()) return dead;
+        int end = (int) Math.max(0, chars - CUT.length());
+        if (Character.isLowSurrogate(error.charAt(end))) end--;
+        String kept = end <= 0 ? "" : error.substring(0, end) + CUT;
+        return Acknowledgement.dead(
+                dead.outbox(), dead.upTo(), new DeadLetter.Cause(dead.cause().attempts(), kept));
     }
 
     /**
@@ -104,7 +158,7 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
                             + outbox.sizeBytes()
                             + " bytes. The limit is "
                             + limit
-                            + " bytes (ringfence.outbox.size, ringfence.heap.budget)");
+                            + SETTINGS);
         }
         return Optional.empty();
     }

@@ -36,7 +36,9 @@ final class SimEffects {
     static final String ONCE = "the command of an acknowledgement is decided once";
     private static final String KEYS =
             "an event has an origin from data format 3 on, and not before";
+    private static final String SHARE = "no outbox takes more than its share";
     private static final String OUTBOX = "out";
+    private static final int OUTBOX_BYTES = 1_500;
 
     /** Each decision depends on its entry alone. */
     record Machine() implements SimGrowth.Decider {
@@ -76,7 +78,7 @@ final class SimEffects {
 
         @Override
         public EffectsLimits limits() {
-            return EffectsLimits.ofOutbox(1_500);
+            return EffectsLimits.ofOutbox(OUTBOX_BYTES);
         }
 
         private static List<String> outboxes(EntryId id, int format) {
@@ -192,6 +194,7 @@ final class SimEffects {
                         before.format(),
                         owed(before, c));
         checkOrigin(next, entry);
+        checkShares(before.pending(), next.pending(), entry, c);
         deadLetters.commit(
                 entry,
                 before.pending().outbox(SimDeadLetters.OUTBOX),
@@ -219,6 +222,24 @@ final class SimEffects {
                 .filter(upTo -> upTo.position() == 0 && before.format() >= 3)
                 .map(before.owed()::max)
                 .orElse(before.owed());
+    }
+
+    /**
+     * An outbox may pass its limit by one event, and by the error of its first dead letter. Its own
+     * handler may replace an event.
+     */
+    private static void checkShares(
+            PendingEffects before, PendingEffects after, Entry entry, Content.Decided c) {
+        for (String name : List.of(OUTBOX, SimDeadLetters.OUTBOX)) {
+            OutboxQueue was = before.outbox(name);
+            OutboxQueue is = after.outbox(name);
+            boolean excused =
+                    c.effects().outboxes().contains(name)
+                            ? was.sizeBytes() < OUTBOX_BYTES || is.size() == was.size()
+                            : was.deadLetters().isEmpty();
+            boolean within = is.sizeBytes() <= Math.max(OUTBOX_BYTES, was.sizeBytes());
+            Ledger.check(within || excused, SHARE, "at", entry, is);
+        }
     }
 
     /** An earlier build may deliver until data format 3, and would give the event another key. */

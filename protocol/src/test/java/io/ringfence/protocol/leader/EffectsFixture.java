@@ -30,13 +30,14 @@ import io.ringfence.protocol.session.EffectsLimits;
 import io.ringfence.protocol.session.Sessions;
 import io.ringfence.protocol.types.TypeReaders;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A serving leader whose state machine takes commands such as {@code schedule a 500}, {@code cancel
  * a}, {@code publish out} and {@code send 1 100}, which sends 100 bytes to partition 1. Each
- * command and each timer has one event, which names it.
+ * command and each timer has one event, which names it; {@code publish out 3 times} has three.
  */
 final class EffectsFixture {
     static final Program KNOWS = new Program(false, 1, EntryEffects.FORMAT);
@@ -110,8 +111,9 @@ final class EffectsFixture {
                 Payload bytes = Payload.wrap(new byte[Integer.parseInt(words[2])]);
                 effects = effects.sending(List.of(Sent.to(Integer.parseInt(words[1]), bytes)));
             }
+            int events = words[words.length - 1].equals("times") ? Integer.parseInt(words[2]) : 1;
             return new EncodedDecision<>(
-                    List.of(Payload.utf8(event)),
+                    Collections.nCopies(events, Payload.utf8(event)),
                     Payload.EMPTY,
                     Optional.empty(),
                     command,

@@ -427,6 +427,15 @@ public enum Mutant {
     ACTIVATED_BY_MAJORITY(ReleaseMutants.ACTIVATED_BY_MAJORITY),
     /** A release is activated although that was left to an operator. */
     OPERATOR_NOT_AWAITED(ReleaseMutants.OPERATOR_NOT_AWAITED),
+    /** A dead letter keeps its whole error, whatever the limit of its outbox. */
+    ERRORS_UNLIMITED(
+            new SafetyRules() {
+                @Override
+                public boolean shortensErrors() {
+                    return false;
+                }
+            }),
+
     /** A leader holds requests again that already wait. */
     HELD_AGAIN(LogMutants.HELD_AGAIN),
     /** A leader appends commands whatever the limit of its log. */

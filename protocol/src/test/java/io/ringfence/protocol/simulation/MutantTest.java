@@ -106,6 +106,9 @@ class MutantTest {
             draws.with("one voter", false);
         }
         if (mutant == Mutant.HELD_AGAIN) draws.with("holds", true);
+        if (mutant == Mutant.ERRORS_UNLIMITED) {
+            draws.with("effects", true).with("data format of steps", true);
+        }
         if (OF_HEAPS.contains(mutant)) draws.with("full heaps", true);
         draws.with("releases", OF_RELEASES.contains(mutant));
         if (OF_RELEASES.contains(mutant)) {
