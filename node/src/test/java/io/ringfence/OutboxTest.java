@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.api.Outcome;
+import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.outbox.Published;
@@ -18,6 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -216,7 +219,7 @@ class OutboxTest {
 
     @Test
     @Tag("ci")
-    void aCallWithoutAnAnswerIsRepeatedAfterTheTimeout() {
+    void aCallWithoutAnAnswerIsRepeatedAfterTheTimeoutUntilEightAreAbandoned() {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         try (AlarmNode node =
                 AlarmNode.alone(Disk.empty(), "ringfence.outbox.call-timeout = 300 ms")) {
@@ -225,8 +228,33 @@ class OutboxTest {
 
             node.awaitDelivered("timed");
             assertThat(log.text()).contains("abandoned after", "ringfence.outbox.call-timeout");
+
+            abandonConcurrentCalls(node, answer);
         }
+    }
+
+    private void abandonConcurrentCalls(AlarmNode node, CompletableFuture<Void> answer) {
+        AtomicInteger started = new AtomicInteger();
+        node.deliver(
+                Outbox.each(
+                        "many",
+                        DeliveryPolicy.DEFAULT.withConcurrency(16, (String event) -> event),
+                        next -> {
+                            started.incrementAndGet();
+                            answer.join();
+                            return Optional.empty();
+                        }));
+        List<String> events = IntStream.range(0, 16).mapToObj(i -> "e" + i).toList();
+        node.write(new Alarms.Publish("many", events));
+        node.await(() -> assertThat(started).hasValue(16 + 8));
+
+        // The epoch's end abandons all calls, which leaves room for just one.
+        done(node.group().newEpoch(TIMEOUT));
+        node.await(() -> assertThat(started).hasValue(16 + 8 + 1));
+        node.await(() -> assertThat(log.text()).contains("24 abandoned calls"));
+
         answer.complete(null);
+        node.awaitDelivered("many");
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -45,6 +46,7 @@ public final class GroupEffects {
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
     private final Map<Object, Call> calls = new ConcurrentHashMap<>();
     private final Set<String> accepted = ConcurrentHashMap.newKeySet();
+    private final Map<String, Set<ExecutorService>> abandoned = new ConcurrentHashMap<>();
     private final AtomicLong attempts = new AtomicLong();
     private final EffectsMetrics metrics;
     private volatile PendingEffects applied = PendingEffects.NONE;
@@ -110,6 +112,18 @@ public final class GroupEffects {
 
     public boolean hasHandlers() {
         return !handled.isEmpty();
+    }
+
+    public int handlers() {
+        return handled.size();
+    }
+
+    /** The threads of the abandoned calls that still run, of all epochs and handlers. Mutable. */
+    public Set<ExecutorService> abandoned(String outbox) {
+        Set<ExecutorService> threads =
+                abandoned.computeIfAbsent(outbox, any -> ConcurrentHashMap.newKeySet());
+        if (!threads.isEmpty()) threads.removeIf(ExecutorService::isTerminated);
+        return threads;
     }
 
     public boolean contains(String outbox, EventId event) {

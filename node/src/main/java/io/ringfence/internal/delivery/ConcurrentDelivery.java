@@ -3,6 +3,7 @@ package io.ringfence.internal.delivery;
 import io.ringfence.LeaderTask.Leadership;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.internal.config.MemoryBudget;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.Deliveries.Delivery;
 import io.ringfence.outbox.DeliveryPolicy;
@@ -38,6 +39,7 @@ final class ConcurrentDelivery<E, C> {
     /** Limits the calls that the next leader repeats if this one can no longer commit. */
     private static final int UNCOMMITTED_MAX = 256;
 
+    private static final Duration CHECK = Duration.ofMillis(HandlerCalls.CHECK_MILLIS);
     private static final Duration IDLE = Duration.ofMinutes(1);
     private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -105,6 +107,9 @@ final class ConcurrentDelivery<E, C> {
             while (leadership.isActive()) step();
         } finally {
             callers.shutdownNow();
+            // The next run must know which of these calls are stuck.
+            Thread.interrupted();
+            callers.awaitTermination(2 * HandlerCalls.GRACE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -117,17 +122,35 @@ final class ConcurrentDelivery<E, C> {
         }
         deliveries.removeBefore(queue.oldest().map(OutboxEvent::id));
         if (!deliveries.isFailing()) effects.succeeded(outbox.name());
-        while (hasRoom()) {
-            Optional<Delivery> next = deliveries.take(nowNanos());
+        int callsMax = callsMax();
+        while (maySend()) {
+            boolean mayCall = calling < callsMax && deliveries.heldBytes() < heldBytesMax();
+            Optional<Delivery> next = deliveries.take(nowNanos(), mayCall);
             if (next.isEmpty()) break;
             attempt(next.get());
         }
-        long waitNanos = hasRoom() ? deliveries.nextDueNanos() - nowNanos() : Long.MAX_VALUE;
-        run.await(() -> queue() != queue, Duration.ofNanos(Math.min(waitNanos, IDLE.toNanos())));
+        long waitNanos = maySend() ? deliveries.nextDueNanos() - nowNanos() : Long.MAX_VALUE;
+        Duration atMost = callsMax < policy.concurrency() ? CHECK : IDLE;
+        run.await(() -> queue() != queue, Duration.ofNanos(Math.min(waitNanos, atMost.toNanos())));
     }
 
-    private boolean hasRoom() {
-        return calling < policy.concurrency() && uncommitted < UNCOMMITTED_MAX;
+    private boolean maySend() {
+        return uncommitted < UNCOMMITTED_MAX;
+    }
+
+    /**
+     * A skip and the end of an epoch abandon calls beyond the limit. Those keep their places,
+     * except for one, with which an operator can get past them.
+     */
+    private int callsMax() {
+        int excess = effects.abandoned(outbox.name()).size() - HandlerCalls.STUCK_MAX;
+        return Math.max(1, policy.concurrency() - Math.max(0, excess));
+    }
+
+    /** The handlers divide the quarter of the share that a full outbox leaves (ADR 0063). */
+    private long heldBytesMax() {
+        long share = codec.shared().budget().bytes(MemoryBudget.Buffer.OUTBOXES);
+        return share / 4 / Math.max(1, effects.handlers());
     }
 
     /** An exception is thrown again in the attempt, where it counts and is reported. */
@@ -185,8 +208,7 @@ final class ConcurrentDelivery<E, C> {
     }
 
     private void acknowledge(Delivery delivery, Acknowledgement what, Optional<Payload> command) {
-        delivery.acknowledgement = Optional.of(what);
-        delivery.command = command;
+        deliveries.hold(delivery, what, command);
         send(delivery);
     }
 
@@ -207,25 +229,40 @@ final class ConcurrentDelivery<E, C> {
             deliveries.remove(delivery);
         } else if (rejection instanceof Rejection.Failed) {
             failed(delivery, null, "the handler's command was rejected: " + rejection.reason());
-        } else if (rejection instanceof Rejection.Overloaded overloaded && overloaded.full()) {
+        } else if (rejection instanceof Rejection.Overloaded lasting
+                && (lasting.full() || lasting.awaitsUpgrade())) {
             // No fault of the event, so it uses up no attempt.
-            pause(delivery, Duration.ofMillis(overloaded.retryAfterMillis()));
-        } else if (rejection instanceof Rejection.Overloaded early && early.awaitsUpgrade()) {
-            deliveries.holdUp(delivery);
-            effects.failed(
-                    outbox.name(),
-                    Math.max(1, delivery.failures),
-                    "event " + delivery.id() + ": " + early.reason());
-            pause(delivery, Duration.ofMillis(early.retryAfterMillis()));
+            report(delivery, lasting.reason());
+            pause(delivery, Duration.ofMillis(lasting.retryAfterMillis()));
         } else {
+            if (deliveries.heldBytes() >= heldBytesMax()) {
+                report(
+                        delivery,
+                        rejection == null
+                                ? "its acknowledgement has no outcome"
+                                : rejection.reason());
+            }
             pause(delivery, Duration.ofMillis(Backoff.DEFAULT.firstMillis()));
         }
     }
 
+    /** Puts into the status why the event waits, and whether that holds up all keys. */
+    private void report(Delivery delivery, String why) {
+        deliveries.holdUp(delivery);
+        String text = "event " + delivery.id() + ": " + why;
+        if (deliveries.heldBytes() >= heldBytesMax()) {
+            text +=
+                    (". No call starts while the waiting results take " + deliveries.heldBytes())
+                            + (" bytes: the limit is " + heldBytesMax() + " bytes (")
+                            + (MemoryBudget.SETTING + ")");
+        }
+        effects.failed(outbox.name(), Math.max(1, delivery.failures), text);
+    }
+
     /** {@code thrown} is null if the handler has returned. */
     private void failed(Delivery delivery, Throwable thrown, String error) {
-        deliveries.countFailure(delivery);
-        effects.failed(outbox.name(), delivery.failures, "event " + delivery.id() + ": " + error);
+        delivery.failures++;
+        report(delivery, error);
         Optional<Duration> pause = policy.pauseAfter(delivery.failures, thrown);
         String line = error.replaceAll("[\\p{Cc}\\v]", " ");
         if (pause.isEmpty()) {

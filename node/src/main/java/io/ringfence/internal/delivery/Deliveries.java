@@ -3,6 +3,7 @@ package io.ringfence.internal.delivery;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -26,7 +27,7 @@ final class Deliveries {
         private final Object key;
         int failures;
 
-        /** Whether it has failed, or has had to wait for an upgrade. */
+        /** Whether it has failed, or its result has had to wait. */
         private boolean heldUp;
 
         /** Present once the handler has returned or is given up. */
@@ -34,6 +35,7 @@ final class Deliveries {
 
         Optional<Payload> command = Optional.empty();
 
+        private long heldBytes;
         private long dueNanos;
         private boolean busy;
 
@@ -55,6 +57,7 @@ final class Deliveries {
                     Comparator.<Delivery>comparingLong(each -> each.dueNanos)
                             .thenComparing(Delivery::id));
     private int failing;
+    private long heldBytes;
 
     /** Events are added in the order of their ids. */
     void add(OutboxEvent event, Object key) {
@@ -65,19 +68,38 @@ final class Deliveries {
         line.add(delivery);
     }
 
-    /** The oldest delivery that is due. It is busy until it is paused or removed. */
-    Optional<Delivery> take(long nowNanos) {
-        while (!paused.isEmpty() && paused.first().dueNanos <= nowNanos) {
-            ready.add(paused.pollFirst());
+    /**
+     * A result that is due again, or else the oldest delivery that is due. It is busy until it is
+     * paused or removed.
+     *
+     * @param mayCall false to take only a result
+     */
+    Optional<Delivery> take(long nowNanos, boolean mayCall) {
+        Delivery next = null;
+        while (next == null && nextDueNanos() <= nowNanos) {
+            Delivery due = paused.pollFirst();
+            if (due.acknowledgement.isPresent()) next = due;
+            else ready.add(due);
         }
-        Optional<Delivery> next = Optional.ofNullable(ready.pollFirst());
-        next.ifPresent(delivery -> delivery.busy = true);
-        return next;
+        if (next == null && mayCall) next = ready.pollFirst();
+        if (next != null) next.busy = true;
+        return Optional.ofNullable(next);
     }
 
-    void countFailure(Delivery delivery) {
-        delivery.failures++;
-        holdUp(delivery);
+    /** Keeps the result of a call until its delivery is removed, in place of an earlier one. */
+    void hold(Delivery delivery, Acknowledgement what, Optional<Payload> command) {
+        delivery.acknowledgement = Optional.of(what);
+        delivery.command = command;
+        heldBytes -= delivery.heldBytes;
+        delivery.heldBytes =
+                command.map(bytes -> OutboxEvent.sizeBytes(bytes, Metadata.NONE))
+                        .orElse(2L * what.cause().error().length());
+        heldBytes += delivery.heldBytes;
+    }
+
+    /** The size of the results that are not committed yet. */
+    long heldBytes() {
+        return heldBytes;
     }
 
     void holdUp(Delivery delivery) {
@@ -107,6 +129,7 @@ final class Deliveries {
         ready.remove(delivery);
         paused.remove(delivery);
         if (delivery.heldUp) failing--;
+        heldBytes -= delivery.heldBytes;
         Deque<Delivery> line = byKey.get(delivery.key);
         boolean first = line.getFirst().equals(delivery);
         line.remove(delivery);

@@ -3,8 +3,7 @@ package io.ringfence.internal.delivery;
 import io.ringfence.fence.internal.OpenConnections;
 import io.ringfence.internal.context.GroupEffects;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -21,19 +20,21 @@ import org.slf4j.LoggerFactory;
  */
 final class HandlerCalls {
     private static final Logger LOG = LoggerFactory.getLogger(HandlerCalls.class);
-    private static final long CHECK_MILLIS = 100;
+    static final long CHECK_MILLIS = 100;
 
     /** An abandoned call gets this long to return, before the handler is called again. */
-    private static final long GRACE_MILLIS = 1_000;
+    static final long GRACE_MILLIS = 1_000;
 
-    /** With so many threads stuck, timeouts abandon no further call. An operator still can. */
-    private static final int STUCK_MAX = 8;
+    /**
+     * With so many calls of an outbox stuck, timeouts abandon no further call. An operator still
+     * can.
+     */
+    static final int STUCK_MAX = 8;
 
     private final String group;
     private final String outbox;
     private final GroupEffects effects;
     private final DeliverySettings settings;
-    private final List<ExecutorService> stuck = new ArrayList<>();
     private ExecutorService thread;
     private OpenConnections connections;
 
@@ -66,7 +67,7 @@ final class HandlerCalls {
             return await(result, subject, startNanos, waiting);
         } finally {
             effects.returned(this);
-            if (!result.isDone()) abandon();
+            if (!result.isDone() || effects.abandoned(outbox).contains(thread)) abandon();
         }
     }
 
@@ -90,14 +91,21 @@ final class HandlerCalls {
                         age.toMillis(),
                         subject);
             }
-            stuck.removeIf(ExecutorService::isTerminated);
-            if (age.compareTo(settings.callTimeout()) >= 0 && stuck.size() < STUCK_MAX) {
+            if (age.compareTo(settings.callTimeout()) >= 0 && countAsStuck()) {
                 throw new ExecutionException(
                         new TimeoutException(
                                 "the call was abandoned after "
                                         + age.toMillis()
                                         + " ms (ringfence.outbox.call-timeout)"));
             }
+        }
+    }
+
+    /** Returns false at the limit. Concurrent calls time out together, and must not all pass it. */
+    private boolean countAsStuck() {
+        Set<ExecutorService> stuck = effects.abandoned(outbox);
+        synchronized (stuck) {
+            return stuck.size() < STUCK_MAX && stuck.add(thread);
         }
     }
 
@@ -124,11 +132,17 @@ final class HandlerCalls {
     private void abandon() throws InterruptedException {
         ExecutorService abandoned = thread;
         close();
-        stuck.add(abandoned);
+        effects.abandoned(outbox).add(abandoned);
         daemon("abort", connections::abort).start();
-        if (abandoned.awaitTermination(GRACE_MILLIS, TimeUnit.MILLISECONDS)) {
-            stuck.remove(abandoned);
-        }
+        if (abandoned.awaitTermination(GRACE_MILLIS, TimeUnit.MILLISECONDS)) return;
+        int stuck = effects.abandoned(outbox).size();
+        if (stuck <= STUCK_MAX) return;
+        LOG.warn(
+                "the outbox {} of group {} has {} abandoned calls that still run. Give the"
+                        + " handler's clients timeouts",
+                outbox,
+                group,
+                stuck);
     }
 
     /** Ends the thread. A later call starts another one. */
