@@ -14,7 +14,11 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 @SpringBootApplication
 public class Application {
+    /** A training run for class data sharing ends without a shutdown, so it gets no database. */
+    private static final boolean TRAINING = System.getProperty("spring.context.exit") != null;
+
     public static void main(String[] arguments) {
+        if (TRAINING) System.setProperty("spring.sql.init.mode", "never");
         SpringApplication.run(Application.class, arguments);
     }
 
@@ -22,6 +26,7 @@ public class Application {
     @Bean
     @ConditionalOnExpression("environment['spring.datasource.url'] == null")
     DataSource dataSource(@Value("${jobs.database:jobs-database}") String at) throws Exception {
+        if (TRAINING) return new DriverManagerDataSource();
         var directory = DataDirectory.open(Path.of(at), "jobs", ReplicaId.of("sql"));
         var server = EmbeddedPostgres.start(directory);
         SpringApplication.getShutdownHandlers().add(server::stop);

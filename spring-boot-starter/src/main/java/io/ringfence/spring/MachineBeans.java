@@ -11,6 +11,7 @@ import io.ringfence.persistence.StartupException;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.aot.BeanRegistrationExcludeFilter;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -107,6 +108,8 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
 
     /** With the type arguments that a bean's method declares. */
     ResolvableType typeOf(String bean) {
+        String scoped = ScopedProxyUtils.getTargetBeanName(bean);
+        if (beans.containsBeanDefinition(scoped)) return typeOf(scoped);
         ResolvableType declared =
                 beans.containsBeanDefinition(bean)
                         ? beans.getMergedBeanDefinition(bean).getResolvableType()

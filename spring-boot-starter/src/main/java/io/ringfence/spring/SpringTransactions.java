@@ -42,7 +42,7 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource databas
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
     /** Throws {@link StartupException} if it is unclear which manager that outbox bean needs. */
-    static Transactions of(ListableBeanFactory beans, String outbox, DataSource given) {
+    static SpringTransactions of(ListableBeanFactory beans, String outbox, DataSource given) {
         JdbcTransactionManager own = new JdbcTransactionManager(given);
         // Each manager replaces a TransactionAwareDataSourceProxy by its target.
         DataSource database = own.getDataSource();

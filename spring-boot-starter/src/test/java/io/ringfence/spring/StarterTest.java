@@ -1,6 +1,7 @@
 package io.ringfence.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -14,24 +15,39 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Partitioned;
 import io.ringfence.api.PartitionedClient;
+import io.ringfence.fence.internal.FenceTable;
+import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
+import io.ringfence.outbox.Published;
+import io.ringfence.outbox.internal.PositionedTarget;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -39,14 +55,20 @@ import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.actuate.health.StatusAggregator;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** An application with three state machines, and settings that are meant for a group of three. */
 @RingfenceTest(
         classes = StarterTest.Shop.class,
         properties = {
+            "spring.main.lazy-initialization=true",
             "ringfence.profile=fast",
             "ringfence.voters=r1,r2,r3",
             "ringfence.replica=r2"
@@ -143,6 +165,19 @@ class StarterTest {
         @Bean
         Countdown countdown() {
             return new Countdown();
+        }
+
+        /** Runs before any test has asked for a bean. */
+        @Bean
+        ApplicationRunner eager(ConfigurableListableBeanFactory beans) {
+            return arguments -> assertThat(beans.getSingletonNames()).contains("ringfenceHttp");
+        }
+
+        /** A bean may use a client while the context starts. */
+        @Bean
+        @Lazy(false)
+        Long usedEarly(HostedGroup<Long, Long> total) {
+            return total.submit(0L, TIMEOUT).toCompletableFuture().join().orElseThrow();
         }
 
         @Bean
@@ -266,6 +301,69 @@ class StarterTest {
                     assertThat(jdbc.queryForList("SELECT name FROM orders", String.class))
                             .containsExactly("tea");
                 });
+    }
+
+    @Test
+    void theNetworkTimeoutLastsUntilTheCommitHasEnded() throws SQLException {
+        try (Connection only = jdbc.getDataSource().getConnection()) {
+            DataSource pool = new SingleConnectionDataSource(only, true);
+            List<Integer> millis = new ArrayList<>();
+            TransactionSynchronization committed =
+                    new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            millis.add(
+                                    new JdbcTemplate(pool).execute(Connection::getNetworkTimeout));
+                        }
+                    };
+
+            write(
+                    pool,
+                    (sql, next) ->
+                            TransactionSynchronizationManager.registerSynchronization(committed));
+
+            assertThat(millis).containsExactly(35_000);
+            assertThat(only.getNetworkTimeout()).isZero();
+        }
+    }
+
+    /** The wrapper's connection does not know that its target is closed. */
+    @Test
+    void aLostConnectionIsReportedWithItsCause() {
+        DataSource wrapper = new TransactionAwareDataSourceProxy(jdbc.getDataSource());
+        FenceTable.Work<Boolean> end =
+                sql -> {
+                    try (Statement statement = sql.createStatement()) {
+                        return statement.execute("SELECT pg_terminate_backend(pg_backend_pid())");
+                    }
+                };
+
+        assertThatThrownBy(() -> write(wrapper, (sql, next) -> end.on(sql)))
+                .hasMessageContaining("terminating connection");
+        assertThatThrownBy(
+                        () -> new FenceTable(wrapper, "", "", "", SqlTimeouts.DEFAULT).durably(end))
+                .hasMessageContaining("terminating connection");
+    }
+
+    @SuppressWarnings("unchecked") // the handler of a jdbc outbox
+    private static void write(DataSource database, Outbox.SqlHandler<String> handler)
+            throws SQLException {
+        Outbox<String, Void> outbox = Outbox.jdbc("direct", database, handler);
+        String group = UUID.randomUUID().toString();
+        ((PositionedTarget<Published<String>>) ((Outbox.Batches<String, Void>) outbox).handler())
+                .in(
+                        given ->
+                                SpringTransactions.of(
+                                        new DefaultListableBeanFactory(), "direct", given))
+                .write(
+                        new PositionedTarget.Attempt(
+                                group,
+                                new UUID(0, 0),
+                                0,
+                                0,
+                                SqlTimeouts.DEFAULT.statement(),
+                                found -> found),
+                        List.of(new Published<>(EntryId.of(1, 1), 0, Instant.EPOCH, "event")));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.ringfence.multijvm.harness.BuildsAhead;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.Terminal;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.persistence.Database;
 import io.ringfence.sample.OwnDatabase;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -68,7 +70,7 @@ class SpringExampleIT {
         TestCluster.delete(PROJECT);
         SpringProject.write(PROJECT, "");
         assertThat(new TutorialProject(PROJECT).build("mvn package"))
-                .contains("Tests run: 4, Failures: 0, Errors: 0");
+                .contains("Tests run: 6, Failures: 0, Errors: 0");
         built = true;
     }
 
@@ -281,5 +283,24 @@ class SpringExampleIT {
         assertThat(NODES.get(id).claimDuringShutdown()).contains("HTTP/1.1 200", "\"id\":\"last\"");
 
         assertThat(running).doesNotExist();
+    }
+
+    @Test
+    @Order(4)
+    void aTrainingRunLeavesNoDataAndNoProcess() throws IOException {
+        Path directory = Files.createDirectory(PROJECT.resolve("training"));
+        Path temporary = Files.createDirectory(directory.resolve("tmp"));
+        String command =
+                "java -Dspring.context.exit=onRefresh '-Djava.io.tmpdir=%s' -jar"
+                    + " ../target/jobs-1.jar --spring.config.import=file:../three.yml";
+
+        Terminal.run(command.formatted(temporary), directory, "training")
+                .succeeds(TestCluster.FORMING);
+
+        assertThat(ProcessSet.below(directory).alive()).isEmpty();
+        try (Stream<Path> files = Files.walk(directory)) {
+            assertThat(files.map(file -> file.getFileName().toString()))
+                    .doesNotContain("PG_VERSION", "ringfence-data", "jobs-database");
+        }
     }
 }

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A copy of {@code examples/spring-boot}, with the manual's YAML, and with one more test, which
- * uses the remaining modules.
+ * A copy of {@code examples/spring-boot}, with the manual's YAML, and with more tests, which use
+ * the remaining modules, JPA and mocks.
  */
 final class SpringProject {
     static final String JAR = "java -jar target/jobs-1.jar";
@@ -41,6 +41,16 @@ final class SpringProject {
         String more =
                 DEPENDENCY.formatted("io.ringfence", "ringfence-client", "test")
                         + DEPENDENCY.formatted("io.ringfence", "ringfence-app", "test");
+        // Spring Boot 3.3 has no @MockitoBean.
+        if (!boot.startsWith("3.3.")) {
+            more +=
+                    DEPENDENCY.formatted(
+                            "org.springframework.boot", "spring-boot-starter-data-jpa", "test");
+            project.write(
+                    Map.of(
+                            "src/test/java/ledger/WrappedBeansTest.java",
+                            Files.readString(Path.of("src/test/spring/WrappedBeansTest.java"))));
+        }
         if (boot.startsWith("4.")) {
             for (String starter : List.of("zipkin", "restclient")) {
                 more +=

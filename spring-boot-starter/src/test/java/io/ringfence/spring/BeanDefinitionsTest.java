@@ -1,0 +1,122 @@
+package io.ringfence.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.HostedGroup;
+import io.ringfence.api.EventSourced;
+import io.ringfence.spring.StarterTest.Orders;
+import io.ringfence.spring.StarterTest.Total;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.springframework.aot.generate.ClassNameGenerator;
+import org.springframework.aot.generate.DefaultGenerationContext;
+import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.context.aot.ApplicationContextAotGenerator;
+import org.springframework.core.ResolvableType;
+import org.springframework.javapoet.ClassName;
+
+/** How the starter's beans are defined. No test here starts a replica. */
+class BeanDefinitionsTest {
+    @AutoClose
+    final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+
+    private final ApplicationContextRunner starter =
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(RingfenceAutoConfiguration.class));
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration(RingfenceAutoConfiguration.class)
+    static class Machines {
+        @Bean
+        FactoryBean<Total> made() {
+            throw new AssertionError("created too early");
+        }
+
+        @Bean
+        @Scope(scopeName = "refresh", proxyMode = ScopedProxyMode.INTERFACES)
+        EventSourced<Integer, String, String, Integer> scoped() {
+            return new Orders();
+        }
+
+        @Bean
+        @Scope("prototype")
+        Orders prototype() {
+            return new Orders();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration(RingfenceAutoConfiguration.class)
+    static class Plain {
+        @Bean
+        Orders orders() {
+            return new Orders();
+        }
+    }
+
+    private String[] clients(Class<?> command, Class<?> reply) {
+        return context.getBeanFactory()
+                .getBeanNamesForType(
+                        ResolvableType.forClassWithGenerics(HostedGroup.class, command, reply),
+                        true,
+                        false);
+    }
+
+    @Test
+    void aFactoryBeanAndAScopedProxyAreStateMachinesButNoPrototype() {
+        context.register(Machines.class);
+
+        context.refreshForAotProcessing(new RuntimeHints());
+
+        assertThat(clients(Long.class, Long.class)).containsExactly("madeGroup");
+        assertThat(clients(String.class, Integer.class)).containsExactly("scopedGroup");
+    }
+
+    @Test
+    void codeIsGeneratedAheadOfTime() {
+        context.register(Plain.class);
+        ClassNameGenerator names = new ClassNameGenerator(ClassName.get(Plain.class));
+
+        assertThat(
+                        new ApplicationContextAotGenerator()
+                                .processAheadOfTime(
+                                        context,
+                                        new DefaultGenerationContext(
+                                                names, new InMemoryGeneratedFiles())))
+                .isNotNull();
+    }
+
+    @Test
+    void aChildContextLeavesTheSettingsToTheNodeOfItsParent() {
+        context.registerBean(StarterNode.class, bean -> bean.setLazyInit(true));
+        context.refresh();
+
+        starter.withParent(context)
+                .withPropertyValues("ringfence.inspector=on")
+                .run(child -> assertThat(child).hasNotFailed());
+    }
+
+    @Test
+    void aStateMachineInTheParentOnlyIsRefused() {
+        context.registerBean(Orders.class, Orders::new);
+        context.refresh();
+
+        starter.withParent(context)
+                .run(
+                        child ->
+                                assertThat(child)
+                                        .getFailure()
+                                        .hasMessageContaining(
+                                                "must be a singleton bean of the context"));
+    }
+}
