@@ -24,6 +24,8 @@ import io.ringfence.protocol.effects.Metadata;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +47,18 @@ class InspectorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String HOSTILE =
             "<img src=x onerror=\"document.title='hit'\">\u001b[31m\u202e";
+    private static final Numbers NUMBERS =
+            new Numbers(
+                    Stream.of("33.333333333333333333", "12000000.50", "1.0", "1E+400", "1.50E-9")
+                            .map(BigDecimal::new)
+                            .toList(),
+                    9_007_199_254_740_993L,
+                    new BigInteger("123456789012345678901234567890"),
+                    List.of(0.1, 1e10, 1e-5, -0.0));
+    private static final String DIGITS =
+            "{\"decimals\":[33.333333333333333333,12000000.50,1.0,1E+400,1.50E-9],"
+                    + "\"id\":9007199254740993,\"big\":\"123456789012345678901234567890\","
+                    + "\"doubles\":[0.1,1.0E10,1.0E-5,-0.0]}";
     private static final List<String> DELIVERED = new CopyOnWriteArrayList<>();
     private static final AtomicBoolean RECEIVER_WORKS = new AtomicBoolean();
 
@@ -54,7 +69,9 @@ class InspectorTest {
     private final Terminal terminal = new Terminal();
 
     /** A key that starts with "mail" or "hook" is published to that outbox. */
-    record Put(String key, String text) {}
+    record Put(String key, String text, Optional<Numbers> numbers) {}
+
+    record Numbers(List<BigDecimal> decimals, long id, BigInteger big, List<Double> doubles) {}
 
     record State(TreePMap<String, String> notes) {}
 
@@ -119,6 +136,7 @@ class InspectorTest {
                                                 .format())
                                 .isGreaterThanOrEqualTo(Metadata.FORMAT));
         put("hostile/1", HOSTILE);
+        put(new Put("invoice", "", Optional.of(NUMBERS)));
         for (int i = 0; i < 30; i++) put("note-%02d".formatted(i), "text " + i);
     }
 
@@ -129,7 +147,11 @@ class InspectorTest {
     }
 
     private static void put(String key, String text) {
-        host.submit(new Put(key, text), Map.of("trace", "trace-of-" + key), TIMEOUT)
+        put(new Put(key, text, Optional.empty()));
+    }
+
+    private static void put(Put put) {
+        host.submit(put, Map.of("trace", "trace-of-" + put.key()), TIMEOUT)
                 .toCompletableFuture()
                 .join()
                 .orElseThrow();
@@ -200,6 +222,12 @@ class InspectorTest {
     }
 
     @Test
+    void numbersAreShownDigitForDigit() {
+        assertThat(run("inspect entries --search invoice")).isZero();
+        assertThat(terminal.out()).contains(DIGITS);
+    }
+
+    @Test
     void aLargeValueIsAbridgedAndStillSearchedWhole() {
         put("large", "x".repeat(100_000) + "needle");
 
@@ -253,7 +281,7 @@ class InspectorTest {
 
     @Test
     @Tag("ci")
-    void textStaysTextOnThePage() throws Exception {
+    void textAndNumbersAreUnchangedOnThePage() throws Exception {
         Optional<Path> program = Chromium.executable();
         assumeThat(program).as("this test needs Chromium").isPresent();
         try (Chromium browser = Chromium.start(program.orElseThrow())) {
@@ -268,6 +296,12 @@ class InspectorTest {
                     .contains("<img src=x onerror=");
             assertThat(browser.eval("document.querySelectorAll('#inspector img').length"))
                     .isEqualTo("0");
+
+            browser.eval("document.querySelector('#search-text').value = 'invoice'");
+            browser.eval("document.querySelector('#search').requestSubmit()");
+            browser.await("document.querySelector('#items').textContent.includes('invoice')");
+            assertThat(browser.eval("document.querySelector('#items pre').textContent"))
+                    .containsIgnoringWhitespaces(DIGITS);
         }
     }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.math.BigDecimal;
 
 /** Parses JSON without an {@code ObjectMapper}, which takes longer to load than a command runs. */
 public final class JsonTrees {
@@ -60,12 +61,20 @@ public final class JsonTrees {
         return array;
     }
 
+    /** Prints as it was read. Only a double has another notation, such as 1.0E10 or -0.0. */
+    private static JsonNode fraction(JsonParser parser) throws IOException {
+        BigDecimal decimal = parser.getDecimalValue();
+        return decimal.toString().equals(parser.getText())
+                ? NODES.numberNode(decimal)
+                : NODES.numberNode(Double.parseDouble(parser.getText()));
+    }
+
     private static JsonNode number(JsonParser parser) throws IOException {
         return switch (parser.getNumberType()) {
             case INT -> NODES.numberNode(parser.getIntValue());
             case LONG -> NODES.numberNode(parser.getLongValue());
             case BIG_INTEGER -> NODES.numberNode(parser.getBigIntegerValue());
-            default -> NODES.numberNode(parser.getDoubleValue());
+            default -> fraction(parser);
         };
     }
 }

@@ -2,9 +2,9 @@
 import { many } from "./dom.js";
 import * as token from "./token.js";
 
-/** A long, such as a token, keeps all its digits. */
+/** A number that JavaScript would print differently, such as a token or 1.50, stays as it is. */
 const exact = (key, value, context) => typeof value === "number" && context?.source
-  && Math.abs(value) > Number.MAX_SAFE_INTEGER ? JSON.rawJSON(context.source) : value;
+  && context.source !== String(value) ? JSON.rawJSON(context.source) : value;
 
 /** A change that has failed in some partitions still has a result for each. */
 export async function request(target, method = "GET") {

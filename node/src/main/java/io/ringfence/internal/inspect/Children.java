@@ -1,11 +1,15 @@
 package io.ringfence.internal.inspect;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.ringfence.api.internal.values.Fields;
 import io.ringfence.protocol.Payload;
 import java.lang.reflect.Array;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +41,18 @@ record Children(boolean named, long size, Stream<Children.Child> all) {
         }
         if (value instanceof Collection<?> all) {
             return Optional.of(numbered(all.size(), stream(all)));
+        }
+        // The text of these three has no bound.
+        if (value instanceof Map.Entry<?, ?> entry) {
+            return of(Collections.singletonMap(entry.getKey(), entry.getValue()));
+        }
+        if (value instanceof BitSet bits) {
+            return Optional.of(numbered(bits.cardinality(), bits.stream().boxed()));
+        }
+        if (value instanceof Message m && m.getSerializedSize() > ValueJson.TEXT_CHARS_MAX) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            m.getAllFields().forEach((field, content) -> fields.put(field.getName(), content));
+            return of(fields);
         }
         if (value instanceof scala.collection.Map<?, ?> map) {
             return of(CollectionConverters.asJava(map));

@@ -83,7 +83,7 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                             .flatMap(all -> all)
                             .toList();
         } else {
-            json.put("kind", "internal").set("content", values.text(LogLines.entry(entry)));
+            json.put("kind", "internal").set("content", values.of(LogLines.entry(entry)));
         }
         return new Page.Item(with(json, entry.metadata()), encoded, entry.stampMillis());
     }

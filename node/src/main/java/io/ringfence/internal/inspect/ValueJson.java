@@ -25,12 +25,13 @@ import java.util.stream.Stream;
  */
 final class ValueJson {
     static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+    static final int TEXT_CHARS_MAX = 2_000;
 
     private static final String CUT = "…";
     private static final int ITEM_CHARS_MAX = 16_384;
-    private static final int TEXT_CHARS_MAX = 2_000;
     private static final int CHILDREN_MAX = 50;
     private static final int DEPTH_MAX = 12;
+    private static final int NUMBER_BITS_MAX = 65_536;
 
     /** What a value counts beside its text. */
     private static final int VALUE_CHARS = 16;
@@ -109,13 +110,19 @@ final class ValueJson {
                 || value instanceof Byte) return JSON.numberNode(((Number) value).longValue());
         if (value instanceof Double d) return JSON.numberNode(d);
         if (value instanceof Float f) return JSON.numberNode(f);
+        Object digits = value instanceof BigDecimal n ? n.unscaledValue() : value;
+        if (digits instanceof BigInteger n && n.bitLength() > NUMBER_BITS_MAX) {
+            return text(CUT + " a number of " + n.bitLength() + " bits");
+        }
         if (value instanceof BigDecimal n && n.precision() < TEXT_CHARS_MAX / VALUE_CHARS) {
+            charsLeft -= n.precision();
             return JSON.numberNode(n);
         }
         if (value instanceof BigInteger n && n.bitLength() < Long.SIZE) return JSON.numberNode(n);
         if (value instanceof Payload payload) return bytes(payload.buffer());
         if (value instanceof byte[] bytes) return bytes(ByteBuffer.wrap(bytes));
-        return text(value instanceof Enum<?> constant ? constant.name() : value.toString());
+        if (value instanceof Enum<?> constant) return text(constant.name());
+        return text(value instanceof CharSequence chars ? chars : value.toString());
     }
 
     /** As text if they are UTF-8, and otherwise in hexadecimal. */
@@ -133,14 +140,14 @@ final class ValueJson {
         return text(cut ? text + CUT + " " + size + " bytes" : text);
     }
 
-    JsonNode text(String text) {
+    private JsonNode text(CharSequence text) {
         int end = Math.min(text.length(), TEXT_CHARS_MAX);
         if (end < text.length() && Character.isHighSurrogate(text.charAt(end - 1))) end--;
         charsLeft -= end;
         return JSON.textNode(
                 end == text.length()
-                        ? text
-                        : text.substring(0, end) + CUT + " " + text.length() + " characters");
+                        ? text.toString()
+                        : text.subSequence(0, end) + CUT + " " + text.length() + " characters");
     }
 
     /** A value that cannot be decoded is shown with its bytes. */

@@ -7,7 +7,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -39,12 +40,8 @@ final class JsonExchange {
 
     private static final byte PART = 0;
 
-    /** Keeps the digits of users' decimals. */
     private static final ObjectMapper JSON =
-            JsonMapper.builder()
-                    .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                    .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                    .build();
+            JsonMapper.builder().disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES).build();
 
     private record Pending(ByteArrayOutputStream parts, CompletableFuture<JsonNode> response) {}
 
@@ -92,7 +89,7 @@ final class JsonExchange {
 
     private Behavior<byte[]> onMessage(byte[] message) throws IOException {
         if (message[0] == PART) onPart(ByteBuffer.wrap(message).position(1));
-        else onRequest(JSON.readTree(message));
+        else onRequest(read(message));
         return Behaviors.same();
     }
 
@@ -121,8 +118,20 @@ final class JsonExchange {
         part.get(bytes);
         request.parts().writeBytes(bytes);
         if (request.parts().size() == whole) {
-            request.response().complete(JSON.readTree(request.parts().toByteArray()));
+            request.response().complete(read(request.parts().toByteArray()));
         }
+    }
+
+    /** Keeps users' numbers as written: decimals with their digits, doubles in their notation. */
+    private static JsonNode read(byte[] json) throws IOException {
+        return JSON.readTree(
+                new JsonParserDelegate(JSON.createParser(json)) {
+                    @Override
+                    public NumberTypeFP getNumberTypeFP() throws IOException {
+                        boolean decimal = new BigDecimal(getText()).toString().equals(getText());
+                        return decimal ? NumberTypeFP.BIG_DECIMAL : NumberTypeFP.DOUBLE64;
+                    }
+                });
     }
 
     private static byte[] bytes(JsonNode json) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.typesafe.config.Config;
@@ -62,7 +61,12 @@ class JsonExchangeTest {
         List<JsonNode> requests =
                 List.of(
                         new TextNode("é€😀\"x"),
-                        new DecimalNode(new BigDecimal("1234567890123456789.10")));
+                        JsonNodeFactory.instance
+                                .arrayNode()
+                                .add(new BigDecimal("1234567890123456789.10"))
+                                .add(new BigDecimal("1E+3"))
+                                .add(1e10)
+                                .add(-0.0));
 
         List<CompletionStage<JsonNode>> responses =
                 requests.stream().map(request -> send(here, request, TIMEOUT)).toList();
