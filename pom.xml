@@ -52,7 +52,6 @@
         <!-- The same sources give the same jar, byte for byte. -->
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-        <scala.version>2.13.18</scala.version>
         <config.version>1.4.3</config.version>
         <!-- The one that akka-persistence-jdbc was built with. -->
         <slick.version>3.4.1</slick.version>
@@ -103,11 +102,6 @@
                 <groupId>com.typesafe</groupId>
                 <artifactId>config</artifactId>
                 <version>${config.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>org.scala-lang</groupId>
-                <artifactId>scala-library</artifactId>
-                <version>${scala.version}</version>
             </dependency>
 
             <!-- The database. -->
@@ -374,8 +368,8 @@
                                 </filters>
                                 <transformers>
                                     <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                                    <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                                        <addHeader>false</addHeader>
+                                    <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                                        <resource>META-INF/NOTICE</resource>
                                     </transformer>
                                 </transformers>
                             </configuration>

@@ -25,6 +25,11 @@
             </exclusions>
         </dependency>
         <dependency>
+            <!-- Otherwise a project without our BOM resolves Akka's older version. -->
+            <groupId>org.scala-lang</groupId>
+            <artifactId>scala-library</artifactId>
+        </dependency>
+        <dependency>
             <groupId>com.google.protobuf</groupId>
             <artifactId>protobuf-java</artifactId>
         </dependency>

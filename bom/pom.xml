@@ -9,7 +9,7 @@
     <packaging>pom</packaging>
 
     <name>Ringfence: bill of materials</name>
-    <description>The versions of Ringfence's modules, and of the Akka that they were tested with.</description>
+    <description>The versions of Ringfence's modules, and of the Akka and Scala that they were tested with.</description>
     <!-- scripts/release writes the address of the repository in the place of each sources.url. -->
     <url>${sources.url}</url>
     <licenses>
@@ -32,6 +32,7 @@
 
     <properties>
         <scala.binary.version>2.13</scala.binary.version>
+        <scala.version>2.13.18</scala.version>
         <akka.version>2.8.5</akka.version>
         <akka-http.version>10.5.3</akka-http.version>
         <akka-management.version>1.4.0</akka-management.version>
@@ -84,6 +85,12 @@
                 <groupId>io.ringfence</groupId>
                 <artifactId>ringfence-spring-boot-starter</artifactId>
                 <version>${project.version}</version>
+            </dependency>
+
+            <dependency>
+                <groupId>org.scala-lang</groupId>
+                <artifactId>scala-library</artifactId>
+                <version>${scala.version}</version>
             </dependency>
 
             <!-- Akka: the bom holds every module of Akka at one version, also those that others bring. -->

@@ -39,6 +39,15 @@
             <artifactId>akka-pki_${scala.binary.version}</artifactId>
         </dependency>
         <dependency>
+            <!-- Otherwise a project without our BOM resolves Akka's older versions of these two. -->
+            <groupId>org.scala-lang</groupId>
+            <artifactId>scala-library</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+        </dependency>
+        <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
         </dependency>

@@ -34,6 +34,11 @@
             <artifactId>slick-hikaricp_${scala.binary.version}</artifactId>
         </dependency>
         <dependency>
+            <!-- Otherwise a project without our BOM resolves Akka's older version. -->
+            <groupId>org.scala-lang</groupId>
+            <artifactId>scala-library</artifactId>
+        </dependency>
+        <dependency>
             <groupId>com.zaxxer</groupId>
             <artifactId>HikariCP</artifactId>
         </dependency>

@@ -132,14 +132,14 @@ class ReleaseIT {
     }
 
     @Test
-    void theBomListsOnlyRingfenceAndAkka() throws IOException {
+    void theBomListsOnlyRingfenceAkkaAndScala() throws IOException {
         String bom = Files.readString(file("bom", ".pom"));
         assertThat(bom).doesNotContain("<parent>");
         assertThat(JARS).allMatch(module -> bom.contains(">ringfence-" + module + "<"));
         assertThat(Pattern.compile("<dependency>\\s*<groupId>(.*?)<").matcher(bom).results())
                 .extracting(group -> group.group(1))
                 .contains("com.typesafe.akka")
-                .allMatch(group -> group.equals("io.ringfence") || group.contains(".akka"));
+                .allMatch(group -> group.matches("io.ringfence|org.scala-lang|.*[.]akka.*"));
     }
 
     private void copyTheExample(String boot) throws IOException {
