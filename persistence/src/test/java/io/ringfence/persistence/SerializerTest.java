@@ -8,7 +8,11 @@ import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import akka.serialization.Serializers;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.message.ClockReading;
 import io.ringfence.protocol.message.Message;
+import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Checkpoint;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.io.ByteArrayInputStream;
@@ -16,6 +20,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +39,36 @@ class SerializerTest {
         List<Object> all = new ArrayList<>(Samples.events().values());
         all.addAll(Samples.messages().values());
         all.addAll(Samples.states().values());
+        all.addAll(roundTripWithTimes());
         return all;
+    }
+
+    /** Earlier builds omit these times, so the samples for missing numbers cannot have them. */
+    private static List<Message> roundTripWithTimes() {
+        Response.Appended m = (Response.Appended) Samples.messages().get("Appended");
+        ClockReading clock = new ClockReading(1_700_000_000_003L, OptionalLong.empty(), 77);
+        return List.of(
+                new Message.Append(
+                        m.term(),
+                        m.leader(),
+                        m.stream(),
+                        EntryId.ZERO,
+                        List.of(),
+                        Index.ZERO,
+                        m.round(),
+                        false,
+                        55),
+                new Response.Appended(
+                        m.from(),
+                        m.term(),
+                        m.leader(),
+                        m.stream(),
+                        m.match(),
+                        m.round(),
+                        m.report(),
+                        55,
+                        Optional.of(clock),
+                        m.heap()));
     }
 
     @Test

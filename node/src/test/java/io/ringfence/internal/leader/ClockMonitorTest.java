@@ -16,7 +16,8 @@ class ClockMonitorTest {
 
     private List<String> check(long nowMillis, long differenceMillis) {
         ClockReport report =
-                new ClockReport(0, 0, new TreeMap<>(Map.of(ReplicaId.of("r2"), differenceMillis)));
+                new ClockReport(
+                        0, 0, new TreeMap<>(Map.of(ReplicaId.of("r2"), differenceMillis)), 0);
         return monitor.check(nowMillis, Optional.of(report), NOPLogger.NOP_LOGGER);
     }
 

@@ -160,6 +160,7 @@ final class FromLeaderCodec {
                 .setCommitIndex(m.commitIndex().value())
                 .setRound(m.round().value())
                 .setQuiet(m.quiet())
+                .setSentMillis(m.sentMillis())
                 .build();
     }
 
@@ -173,6 +174,7 @@ final class FromLeaderCodec {
                 EntryCodec.decodeAll(previous, p.getEntriesList()),
                 index(p.hasCommitIndex(), p.getCommitIndex(), "commit index"),
                 round(p.hasRound(), p.getRound()),
-                p.getQuiet());
+                p.getQuiet(),
+                p.getSentMillis());
     }
 }

@@ -176,7 +176,9 @@ final class ResponseCodec {
 
     private static Proto.ClockReading clockReading(ClockReading clock) {
         Proto.ClockReading.Builder record =
-                Proto.ClockReading.newBuilder().setWallMillis(clock.wallMillis());
+                Proto.ClockReading.newBuilder()
+                        .setWallMillis(clock.wallMillis())
+                        .setNowMillis(clock.nowMillis());
         clock.lastEntryAgeMillis().ifPresent(age -> record.getLastEntryAgeBuilder().setMillis(age));
         return record.build();
     }
@@ -195,7 +197,8 @@ final class ResponseCodec {
                 Proto.Appended.newBuilder()
                         .setStream(m.stream().value())
                         .setMatch(m.match().value())
-                        .setRound(m.round().value());
+                        .setRound(m.round().value())
+                        .setSentMillis(m.sentMillis());
         Report report = m.report();
         for (Fingerprint f : report.fingerprints()) record.addFingerprints(SnapshotCodec.record(f));
         report.snapshot().ifPresent(s -> record.setSnapshot(SnapshotCodec.record(s)));
@@ -261,7 +264,8 @@ final class ResponseCodec {
                                             age.hasMillis(),
                                             age.getMillis(),
                                             "age of the last entry"))
-                            : OptionalLong.empty());
+                            : OptionalLong.empty(),
+                    p.getNowMillis());
         }
 
         Response voteTaken(Proto.VoteTaken p) {
@@ -358,6 +362,7 @@ final class ResponseCodec {
                             p.hasHalted() ? Optional.of(p.getHalted()) : Optional.empty(),
                             p.getComparable(),
                             p.hasRoom() ? room(p.getRoom()) : LogRoom.UNLIMITED),
+                    p.getSentMillis(),
                     optional(p.hasClock(), p.getClock(), Header::clock),
                     p.hasHeap() ? heap(p.getHeap()) : HeapReading.ROOM);
         }

@@ -12,9 +12,13 @@ import java.util.TreeMap;
  * @param agreedMillis the latest time that a quorum of the voters' wall clocks has reached
  * @param differenceMillis how far the wall clock of each responding member is ahead of the agreed
  *     time; negative if it is behind. A member that runs an earlier build reports no clock
+ * @param tripMillis the longest round trip of a reading, and so the error of each difference
  */
 public record ClockReport(
-        long timeMillis, long agreedMillis, SortedMap<ReplicaId, Long> differenceMillis) {
+        long timeMillis,
+        long agreedMillis,
+        SortedMap<ReplicaId, Long> differenceMillis,
+        long tripMillis) {
     private static final long TOLERANCE_MILLIS = 2_000;
 
     /** Empty unless the leader replicates, and a quorum responds. */
@@ -25,14 +29,17 @@ public record ClockReport(
         Optional<Long> agreed = membership.members().quorum().reached(walls);
         if (agreed.isEmpty()) return Optional.empty();
         SortedMap<ReplicaId, Long> differences = new TreeMap<>();
+        long trip = 0;
         for (ReplicaId member : membership.members().all()) {
             WallClocks.Reading reading = s.wallClocks().readings().get(member);
             boolean earlierBuild = reading != null && reading.offsetMillis().isEmpty();
             if (walls.containsKey(member) && !earlierBuild) {
                 differences.put(member, walls.get(member) - agreed.get());
+                trip = Math.max(trip, s.wallClocks().tripMillis(member));
             }
         }
-        return Optional.of(new ClockReport(LeaderClock.timeMillis(s), agreed.get(), differences));
+        return Optional.of(
+                new ClockReport(LeaderClock.timeMillis(s), agreed.get(), differences, trip));
     }
 
     /** How far the replicated time is ahead of the agreed time; negative if it is behind. */
@@ -41,14 +48,15 @@ public record ClockReport(
     }
 
     /**
-     * A sentence for each clock that differs by more than two seconds, keyed by the name of that
-     * clock. With one of three voters down, the agreed time is the earlier of two clocks, which may
-     * be the wrong one. So while the replicated clock is ahead, a member that agrees with it is not
-     * blamed, and the members that hold the agreed time back are named instead.
+     * A sentence for each clock that differs by more than two seconds and the error, keyed by the
+     * name of that clock. With one of three voters down, the agreed time is the earlier of two
+     * clocks, which may be the wrong one. So while the replicated clock is ahead, a member that
+     * agrees with it is not blamed, and the members that hold the agreed time back are named
+     * instead.
      */
     public SortedMap<String, String> warnings() {
         SortedMap<String, String> warnings = new TreeMap<>();
-        boolean ahead = aheadMillis() > TOLERANCE_MILLIS;
+        boolean ahead = aheadMillis() > toleranceMillis();
         if (ahead) warn(warnings, "the replicated clock", aheadMillis(), "the agreed time");
         boolean disputed = ahead && differenceMillis.values().stream().anyMatch(this::isReplicated);
         long base = disputed ? aheadMillis() : 0;
@@ -60,12 +68,16 @@ public record ClockReport(
     }
 
     private boolean isReplicated(long differenceMillis) {
-        return Math.abs(differenceMillis - aheadMillis()) <= TOLERANCE_MILLIS;
+        return Math.abs(differenceMillis - aheadMillis()) <= toleranceMillis();
     }
 
-    private static void warn(
+    private long toleranceMillis() {
+        return TOLERANCE_MILLIS + tripMillis;
+    }
+
+    private void warn(
             SortedMap<String, String> warnings, String clock, long millis, String reference) {
-        if (Math.abs(millis) <= TOLERANCE_MILLIS) return;
+        if (Math.abs(millis) <= toleranceMillis()) return;
         String direction = millis > 0 ? " ahead of " : " behind ";
         warnings.put(clock, clock + " is " + span(Math.abs(millis)) + direction + reference);
     }

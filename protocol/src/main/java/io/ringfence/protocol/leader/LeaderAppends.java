@@ -82,7 +82,8 @@ final class LeaderAppends {
                         entries,
                         r.commitIndex(),
                         s.reads().round(),
-                        quiet));
+                        quiet,
+                        step.now()));
     }
 
     /** Sends an empty append, as a heartbeat or to confirm a read round. */

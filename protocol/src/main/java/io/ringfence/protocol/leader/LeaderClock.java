@@ -18,9 +18,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The rules of the replicated clock (ADR 0057). It runs by the leader's monotonic clock, and never
- * goes back. It catches up with the <em>agreed time</em>, the latest time that a quorum of the
- * voters' wall clocks has reached. What no monotonic clock has measured is recorded as a step.
+ * The rules of the replicated clock (ADR 0057). It runs at the rate of a majority of the monotonic
+ * clocks, and never goes back. It catches up with the <em>agreed time</em>, the latest time that a
+ * quorum of the voters' wall clocks has reached. What no monotonic clock has measured is recorded
+ * as a step.
  */
 final class LeaderClock {
     /** The replicated clock may be this far behind the agreed time without a step. */
@@ -29,11 +30,16 @@ final class LeaderClock {
     /** A smaller lag shrinks by 1 ms in this time: a tenth of the drift that holders allow for. */
     private static final long SLEW_INTERVAL_MILLIS = 1_000;
 
+    /** A lead shrinks by this much in that time, so leases last 1% longer meanwhile. */
+    private static final long SLEW_BACK_MILLIS = 10;
+
     private final SafetyRules rules;
+    private final LeaderClockRate rate;
     private final LeaderEntries entries;
 
     LeaderClock(SafetyRules rules, LeaderEntries entries) {
         this.rules = rules;
+        this.rate = new LeaderClockRate(rules);
         this.entries = entries;
     }
 
@@ -41,27 +47,35 @@ final class LeaderClock {
     static long timeMillis(LeaderState s) {
         Replication r = s.replication().orElse(null);
         if (r == null) return Math.max(0, s.clock().wallMillis());
-        return r.log().stampMillis() + Math.max(0, s.clock().nowMillis() - r.stampedAtMillis());
+        return Math.max(r.log().stampMillis(), r.clock().at(s.clock().nowMillis()));
     }
 
     /** Keeps the reading in a vote or an acknowledgement. */
-    static void onResponse(LeaderStep step, Response response) {
-        if (response instanceof Response.Granted m) read(step, m.from().replica(), m.clock());
-        if (response instanceof Response.Appended m) read(step, m.from().replica(), m.clock());
+    void onResponse(LeaderStep step, Response response) {
+        long unknownTrip = step.settings().checkQuorumMillis();
+        if (response instanceof Response.Granted m) {
+            read(step, m.from().replica(), m.clock(), unknownTrip);
+        }
+        if (response instanceof Response.Appended m) {
+            rate.onAppended(step, m);
+            long tripMillis = m.sentMillis() == 0 ? unknownTrip : step.now() - m.sentMillis();
+            read(step, m.from().replica(), m.clock(), tripMillis);
+        }
     }
 
     /**
      * A delay only makes a reading earlier, so the latest reading of a heartbeat interval is the
      * best one. Most responses of a busy group therefore change nothing.
      */
-    private static void read(LeaderStep step, ReplicaId from, Optional<ClockReading> clock) {
+    private static void read(
+            LeaderStep step, ReplicaId from, Optional<ClockReading> clock, long tripMillis) {
         if (from.equals(step.localReplica())) return;
         LeaderState s = step.state();
         OptionalLong offset =
                 clock.isPresent()
                         ? OptionalLong.of(clock.get().wallMillis() - step.now())
                         : OptionalLong.empty();
-        WallClocks.Reading next = new WallClocks.Reading(offset, step.now());
+        WallClocks.Reading next = new WallClocks.Reading(offset, step.now(), tripMillis);
         WallClocks.Reading last = s.wallClocks().readings().get(from);
         boolean redundant =
                 last != null
@@ -116,8 +130,9 @@ final class LeaderClock {
 
     /**
      * The time since the last entry, by the voters' monotonic clocks. Each age is a lower bound, so
-     * the longest counts, but one voter alone cannot pass the agreed time. A voter that has not
-     * restarted but lacks the last entry measures nothing, and the whole gap is then a step.
+     * the longest counts, but one voter alone cannot pass the agreed time. The shortest counts in
+     * any case, less a tenth if all that measured it may be fast. A voter that has not restarted
+     * but lacks the last entry measures nothing, and the whole gap is then a step.
      */
     private static long elapsedMillis(LeaderStep step, long gapMillis) {
         EntryId last = step.replication().log().lastId();
@@ -131,7 +146,9 @@ final class LeaderClock {
         }
         if (allRestarted) return gapMillis;
         if (ages.isEmpty()) return 0;
-        return Math.max(Collections.min(ages), Math.min(Collections.max(ages), gapMillis));
+        long shortest = Collections.min(ages);
+        if (ages.size() < step.election().grants().size()) shortest -= shortest / 10;
+        return Math.max(shortest, Math.min(Collections.max(ages), gapMillis));
     }
 
     /** Steps the clock to the agreed time, if that is too far ahead. */
@@ -173,16 +190,32 @@ final class LeaderClock {
                                 + effect));
     }
 
-    /** Each leader change loses the latency of a vote. Without slewing, the losses would add up. */
+    /**
+     * Slowly removes a small lag, which each leader change adds to, and any lead. Only a quorum
+     * shows a lead, so one clock that is behind slows nothing, even while another node is down.
+     */
     void slew(LeaderStep step) {
         LeaderState s = step.state();
         if (!s.phase().replicates()) return;
         if (step.now() - s.wallClocks().slewedAtMillis() < SLEW_INTERVAL_MILLIS) return;
         step.become(s.with(s.wallClocks().slewedAt(step.now())));
+        LeaderClockRate.forget(step);
         if (agreedMillis(s).orElse(0L) > timeMillis(s)) advance(step, 1);
+        else advance(step, -Math.min(leadMillis(s), SLEW_BACK_MILLIS));
+    }
+
+    /**
+     * How far the replicated clock is ahead of a quorum of the wall clocks, whatever the delays.
+     */
+    private long leadMillis(LeaderState s) {
+        SortedMap<ReplicaId, Long> leads = wallMillis(s);
+        leads.replaceAll((each, wall) -> timeMillis(s) - wall - s.wallClocks().tripMillis(each));
+        Membership membership = s.replication().orElseThrow().membership();
+        return Math.max(0, rules.quorum(membership.members()).reached(leads).orElse(0L));
     }
 
     private static void advance(LeaderStep step, long millis) {
-        step.become(step.replication().advanced(millis));
+        Replication r = step.replication();
+        step.become(r.with(r.clock().adjusted(millis, step.now())));
     }
 }

@@ -267,10 +267,8 @@ final class LeaderCommands {
         step.act(new LeaderAction.Reject(m.request(), why));
     }
 
-    /** The replicated clock keeps running while a round stamps entries with an earlier time. */
     private static void append(LeaderStep step, SpeculativeState.Prepared prepared) {
-        long behindMillis = now(step) - prepared.entry().stampMillis();
-        step.become(step.replication().append(prepared, step.now(), behindMillis));
+        step.become(step.replication().append(prepared, step.now()));
         step.appended();
     }
 

@@ -86,7 +86,8 @@ final class LeaderReplication {
                         stream,
                         0,
                         history,
-                        step.now(),
+                        new ReplicatedClock(adopted.stampMillis(), step.now()),
+                        ClockRates.NONE,
                         Membership.of(
                                 members,
                                 LeaderEntries.lastMembershipEntry(adopted, group),

@@ -259,7 +259,7 @@ public final class LeaderRules {
         if (m.from().replica().equals(step.localReplica())) {
             failures.onLocalReplicaResponse(step, m);
         }
-        LeaderClock.onResponse(step, m);
+        clock.onResponse(step, m);
         clock.catchUp(step);
         dispatch(step, m);
     }

@@ -25,8 +25,6 @@ import java.util.TreeMap;
  * @param lastStream the stream id allocated last
  * @param pendingBytes the size of the uncommitted entries
  * @param history the digests and snapshots that the replicas reported
- * @param stampedAtMillis when the replicated clock showed the last entry's stamp, on the monotonic
- *     clock
  * @param ahead the speculative state that commands are decided on; empty until the local state
  *     machine has provided its state
  * @param deferred the requests that wait for timers
@@ -46,7 +44,8 @@ public record Replication(
         StreamId lastStream,
         long pendingBytes,
         History history,
-        long stampedAtMillis,
+        ReplicatedClock clock,
+        ClockRates rates,
         Membership membership,
         Optional<SpeculativeState> ahead,
         DeferredRequests deferred,
@@ -62,20 +61,17 @@ public record Replication(
 
     /** Appends an entry that carries no decision of the state machine. */
     Replication append(Entry entry, long nowMillis) {
-        return append(entry, ahead.map(state -> state.after(entry)), nowMillis, 0);
+        return append(entry, ahead.map(state -> state.after(entry)), nowMillis);
     }
 
-    /** {@code behindMillis} is by how much the entry's time is behind the replicated clock. */
-    Replication append(SpeculativeState.Prepared prepared, long nowMillis, long behindMillis) {
-        return append(prepared.entry(), Optional.of(prepared.after()), nowMillis, behindMillis);
+    Replication append(SpeculativeState.Prepared prepared, long nowMillis) {
+        return append(prepared.entry(), Optional.of(prepared.after()), nowMillis);
     }
 
-    private Replication append(
-            Entry entry, Optional<SpeculativeState> after, long nowMillis, long behindMillis) {
+    private Replication append(Entry entry, Optional<SpeculativeState> after, long nowMillis) {
         return ReplicationBuilder.builder(this)
                 .log(log.append(List.of(entry)))
                 .pendingBytes(pendingBytes + entry.sizeBytes())
-                .stampedAtMillis(nowMillis - behindMillis)
                 .ahead(after)
                 .progressAtMillis(hasUncommitted() ? progressAtMillis : nowMillis)
                 .build();
@@ -98,9 +94,12 @@ public record Replication(
         return ReplicationBuilder.builder(this).ahead(Optional.of(state)).build();
     }
 
-    /** Moves the replicated clock forwards. */
-    Replication advanced(long millis) {
-        return ReplicationBuilder.builder(this).stampedAtMillis(stampedAtMillis - millis).build();
+    Replication with(ReplicatedClock clock) {
+        return ReplicationBuilder.builder(this).clock(clock).build();
+    }
+
+    Replication with(ClockRates rates) {
+        return ReplicationBuilder.builder(this).rates(rates).build();
     }
 
     Replication committed(Index index, long nowMillis) {

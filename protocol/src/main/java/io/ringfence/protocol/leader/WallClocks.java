@@ -9,8 +9,8 @@ import java.util.TreeMap;
 /**
  * The wall clocks of the other replicas, as the leader knows them from their responses.
  *
- * @param slewedAtMillis when the replicated clock was last checked for a small lag, on the leader's
- *     monotonic clock
+ * @param slewedAtMillis when the replicated clock was last checked for a small lag or a lead, on
+ *     the leader's monotonic clock
  */
 public record WallClocks(SortedMap<ReplicaId, Reading> readings, long slewedAtMillis) {
     static final WallClocks NONE = new WallClocks(Collections.emptySortedMap(), 0);
@@ -21,13 +21,19 @@ public record WallClocks(SortedMap<ReplicaId, Reading> readings, long slewedAtMi
      * @param offsetMillis the wall clock minus the leader's monotonic clock; empty if the replica
      *     runs an earlier build, and then counts as agreeing with the leader's wall clock
      * @param atMillis when the reading arrived, on the leader's monotonic clock
+     * @param tripMillis the round trip, by which the reading may be too early
      */
-    public record Reading(OptionalLong offsetMillis, long atMillis) {
+    public record Reading(OptionalLong offsetMillis, long atMillis, long tripMillis) {
         long wallMillis(LeaderState.Clock now) {
             return offsetMillis.isPresent()
                     ? offsetMillis.getAsLong() + now.nowMillis()
                     : now.wallMillis();
         }
+    }
+
+    long tripMillis(ReplicaId replica) {
+        Reading reading = readings.get(replica);
+        return reading == null ? 0 : reading.tripMillis();
     }
 
     WallClocks with(ReplicaId replica, Reading reading) {

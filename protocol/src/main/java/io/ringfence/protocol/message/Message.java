@@ -125,6 +125,7 @@ public sealed interface Message
      *
      * @param quiet whether the replica need not respond if it accepts the append. Older releases
      *     respond anyway
+     * @param sentMillis on the leader's monotonic clock. Older releases send 0
      */
     record Append(
             Term term,
@@ -134,10 +135,23 @@ public sealed interface Message
             List<Entry> entries,
             Index commitIndex,
             Round round,
-            boolean quiet)
+            boolean quiet,
+            long sentMillis)
             implements FromLeader {
         public Append {
             entries = List.copyOf(entries);
+        }
+
+        public Append(
+                Term term,
+                LeaderId leader,
+                StreamId stream,
+                EntryId previous,
+                List<Entry> entries,
+                Index commitIndex,
+                Round round,
+                boolean quiet) {
+            this(term, leader, stream, previous, entries, commitIndex, round, quiet, 0);
         }
 
         @Override

@@ -161,6 +161,7 @@ public sealed interface Response extends Message {
     /**
      * The replica's log is durable, and matches the leader's, up to {@code match}.
      *
+     * @param sentMillis copied from the append; 0 if there is none, or from an older release
      * @param clock as in {@link Granted}
      * @param heap of the replica's node, added when the response is sent
      */
@@ -172,6 +173,7 @@ public sealed interface Response extends Message {
             Index match,
             Round round,
             Report report,
+            long sentMillis,
             Optional<ClockReading> clock,
             HeapReading heap)
             implements Response {
@@ -191,19 +193,30 @@ public sealed interface Response extends Message {
                     match,
                     round,
                     report,
+                    0,
                     Optional.empty(),
                     HeapReading.ROOM);
         }
 
         public Appended with(ClockReading now) {
             return new Appended(
-                    from, term, leader, stream, match, round, report, Optional.of(now), heap);
+                    from,
+                    term,
+                    leader,
+                    stream,
+                    match,
+                    round,
+                    report,
+                    sentMillis,
+                    Optional.of(now),
+                    heap);
         }
 
         /** A node with room sends no figures. */
         public Appended with(HeapReading now) {
             if (now.hasRoom()) return this;
-            return new Appended(from, term, leader, stream, match, round, report, clock, now);
+            return new Appended(
+                    from, term, leader, stream, match, round, report, sentMillis, clock, now);
         }
     }
 

@@ -7,6 +7,7 @@ import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogLimit;
+import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Message.Append;
 import io.ringfence.protocol.message.Response;
 import java.util.ArrayList;
@@ -83,7 +84,8 @@ final class ReplicaAppend {
                 m.entries().subList(0, count),
                 m.commitIndex(),
                 m.round(),
-                m.quiet());
+                m.quiet(),
+                m.sentMillis());
     }
 
     /**
@@ -162,7 +164,8 @@ final class ReplicaAppend {
                 rest,
                 m.commitIndex(),
                 m.round(),
-                m.quiet());
+                m.quiet(),
+                m.sentMillis());
     }
 
     private static ReplicaDecision mismatch(
@@ -245,7 +248,10 @@ final class ReplicaAppend {
                                 m.stream(),
                                 rules.match(m, after),
                                 m.round(),
-                                snapshots.report(after, volatileState, m.entries().isEmpty()))));
+                                snapshots.report(after, volatileState, m.entries().isEmpty()),
+                                m.sentMillis(),
+                                Optional.empty(),
+                                HeapReading.ROOM)));
         return actions;
     }
 }

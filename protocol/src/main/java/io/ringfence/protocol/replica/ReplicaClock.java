@@ -36,14 +36,14 @@ public record ReplicaClock(Optional<EntryId> appended, long appendedAtMillis) {
     /** Returns the response as it is sent at that moment. */
     public Response addTo(Response response, Moment now) {
         if (response instanceof Response.Appended m) {
-            return m.with(ClockReading.of(now.wallMillis(), OptionalLong.empty()));
+            return m.with(ClockReading.of(now.wallMillis(), OptionalLong.empty(), now.nowMillis()));
         }
         if (response instanceof Response.Granted m) {
             OptionalLong age =
                     appended.equals(Optional.of(m.last()))
                             ? OptionalLong.of(now.nowMillis() - appendedAtMillis)
                             : OptionalLong.empty();
-            return m.with(ClockReading.of(now.wallMillis(), age));
+            return m.with(ClockReading.of(now.wallMillis(), age, 0));
         }
         return response;
     }

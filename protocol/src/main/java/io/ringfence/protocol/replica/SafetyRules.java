@@ -366,6 +366,12 @@ public class SafetyRules {
         return quorum.reached(wallMillis);
     }
 
+    /** No single monotonic clock sets the rate of the replicated clock, not even the leader's. */
+    public Optional<Long> agreedGain(
+            Quorum quorum, SortedMap<ReplicaId, Long> gainMillis, ReplicaId localReplica) {
+        return quorum.reached(gainMillis);
+    }
+
     /** The clock catches up at once. In parts, each would end the leases granted before it. */
     public long catchUpMillis(long lagMillis) {
         return lagMillis;

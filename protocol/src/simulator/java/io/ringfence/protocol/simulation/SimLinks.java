@@ -90,6 +90,7 @@ final class SimLinks {
                 m.match(),
                 m.round(),
                 older,
+                m.sentMillis(),
                 m.clock(),
                 m.heap());
     }

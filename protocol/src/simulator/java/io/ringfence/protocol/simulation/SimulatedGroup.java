@@ -64,6 +64,7 @@ public final class SimulatedGroup {
                         .with("outages", false)
                         .with("long pauses", false)
                         .with("wrong clocks", false)
+                        .with("wrong rates", false)
                         .with("steps of all clocks", false)
                         // These only prolong a run.
                         .with("demotions", false)

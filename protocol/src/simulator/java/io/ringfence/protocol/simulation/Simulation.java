@@ -40,6 +40,7 @@ final class Simulation extends SimTurns {
                     SimLogLimits::new,
                     SimHolds::new,
                     SimFailover::new,
+                    SimClockRates::new,
                     // The last one, because the group may not survive it.
                     SimBlackout::new);
 

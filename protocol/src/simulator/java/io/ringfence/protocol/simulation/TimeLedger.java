@@ -34,6 +34,9 @@ final class TimeLedger {
 
     static final long LATE_MILLIS_MAX = 1_000;
 
+    /** An eighth of the default heartbeat interval. */
+    private static final long CORRECTION_MILLIS_MAX = 125;
+
     /** A response is prompt if its reading is at most this old when a command is stamped. */
     private static final long PROMPT_MILLIS = 400;
 
@@ -76,6 +79,9 @@ final class TimeLedger {
     /** How much faster than real time the replicated clock may run, including its slewing. */
     private long driftPerMille = 1;
 
+    /** By how much steady time may jump to follow a majority; 0 while all rates were right. */
+    private long correctionMillis;
+
     TimeLedger(SimCluster world) {
         this.world = world;
     }
@@ -83,6 +89,10 @@ final class TimeLedger {
     /** Called whenever a node reads its clocks. */
     void onRead(SimNode n) {
         everAheadMillis.merge(n.id, n.host.wallMillis - world.realMillis(), Math::max);
+        for (SimNode each : world.nodes().values()) {
+            driftPerMille = Math.max(driftPerMille, each.host.driftPerMille + 1L);
+            if (each.host.driftPerMille != 0) correctionMillis = CORRECTION_MILLIS_MAX;
+        }
     }
 
     /** Called after each step of a leader. */
@@ -113,9 +123,6 @@ final class TimeLedger {
     private void allowFor(Replication r) {
         long ahead = r.membership().members().quorum().reached(everAheadMillis).orElse(0L);
         majorityAheadMillis = Math.max(majorityAheadMillis, ahead);
-        for (SimNode n : world.nodes().values()) {
-            driftPerMille = Math.max(driftPerMille, n.host.driftPerMille + 1L);
-        }
     }
 
     private void onAppended(SimNode n, Entry entry) {
@@ -139,9 +146,9 @@ final class TimeLedger {
                 new Stamped(entry.id(), entry.stampMillis(), steady, real, since, excused, timely);
         checkDate(stamped);
         TtlModel ttls = last == null ? TtlModel.NONE : last.ttls();
-        if (command) ttls = ttls.after(stamped, driftPerMille, this::count);
+        if (command) ttls = ttls.after(stamped, driftPerMille, correctionMillis, this::count);
         Ledger.check(
-                gained <= ROUNDING_MILLIS * 1_000,
+                gained <= (ROUNDING_MILLIS + correctionMillis) * 1_000,
                 "steady time is never fast",
                 "microseconds gained up to an entry",
                 gained,

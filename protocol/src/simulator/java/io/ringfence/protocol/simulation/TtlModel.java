@@ -38,8 +38,8 @@ record TtlModel(
 
     private static final SessionLimits LIMITS = new SessionLimits(TTL_MILLIS, 1, 1, 1);
 
-    TtlModel after(Stamped e, long driftPerMille, Consumer<String> count) {
-        long driftMillis = TTL_MILLIS * driftPerMille / 1_000 + ROUNDING_MILLIS;
+    TtlModel after(Stamped e, long driftPerMille, long correctionMillis, Consumer<String> count) {
+        long driftMillis = TTL_MILLIS * driftPerMille / 1_000 + ROUNDING_MILLIS + correctionMillis;
         Sessions renewed = useSession(e, driftMillis);
         Context context = new Context(e.id(), e.stampMillis(), 1, e.steadyMillis());
         Applied<TreePMap<String, Lease>, LeaseReply> applied =

@@ -23,10 +23,12 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.ClockReading;
+import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
@@ -91,8 +93,11 @@ class LeaderClockTest {
                         leader.progress(from).stream(),
                         Index.of(leader.lastIndex()),
                         Round.ZERO,
-                        Report.NONE);
-        leader.on(appended.with(new ClockReading(wallMillis, RESTARTED)));
+                        Report.NONE,
+                        leader.state().clock().nowMillis(),
+                        Optional.of(new ClockReading(wallMillis, RESTARTED)),
+                        HeapReading.ROOM);
+        leader.on(appended);
     }
 
     /** One heartbeat later, the three clocks show these differences from the replicated time. */
@@ -141,6 +146,7 @@ class LeaderClockTest {
                     the longest age counts       | 60     | 60     | 5     | 60     | 60      | 0
                     the clocks were stepped      | 3605   | 3605   | 5     | 4      | 5       | 3600
                     a log that is ahead runs on  | -600   | -600   | 5     | 5      | 5       | 0
+                    one fast voter measured it   | 100    | 100    |       | 108    | 100     | 0
                     one monotonic clock is wrong | 5      | 5      | 5     | 999999 | 5       | 0
                     """)
     @DisplayName("§13.13 C8 A new leader counts what elapsed, and records the rest as a step")

@@ -21,6 +21,17 @@ final class ClockMutants {
                 }
             };
 
+    static final SafetyRules RATE_BY_THE_LEADER =
+            new SafetyRules() {
+                @Override
+                public Optional<Long> agreedGain(
+                        Quorum quorum,
+                        SortedMap<ReplicaId, Long> gainMillis,
+                        ReplicaId localReplica) {
+                    return Optional.of(gainMillis.get(localReplica));
+                }
+            };
+
     static final SafetyRules CATCH_UP_CAPPED =
             new SafetyRules() {
                 @Override

@@ -496,6 +496,9 @@ public enum Mutant {
     /** The leader's own wall clock is the agreed time. */
     TIME_BY_THE_LEADER(ClockMutants.TIME_BY_THE_LEADER),
 
+    /** The replicated clock runs at the rate of the leader's monotonic clock. */
+    RATE_BY_THE_LEADER(ClockMutants.RATE_BY_THE_LEADER),
+
     /** The replicated clock catches up by an hour at a time. */
     CATCH_UP_CAPPED(ClockMutants.CATCH_UP_CAPPED),
 

@@ -103,7 +103,7 @@ final class SimPartitions {
     private void add(int p, int replicas, SimSettings settings) {
         SimChance draws = table.draws().forGroup("partition " + p).with("clients", true);
         // These features keep a state for the whole run, so the table's sets the clocks alone.
-        draws.with("drift", false).with("wrong clocks", false);
+        draws.with("drift", false).with("wrong clocks", false).with("wrong rates", false);
         SimCluster world =
                 new SimCluster(rules.safety(), replicas, settings, table.world().hosts());
         world.ledger().decisions().use(new SimMessageMachine(this, p, messages));

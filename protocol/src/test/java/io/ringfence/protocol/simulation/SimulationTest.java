@@ -82,6 +82,7 @@ class SimulationTest {
                     Map.entry("suspends of all nodes", 5),
                     Map.entry("clocks set wrong", 10),
                     Map.entry("clocks corrected", 2),
+                    Map.entry("wrong rates outvoted", 5),
                     Map.entry("steps of all clocks", 10),
                     Map.entry("groups recovered", 10),
                     Map.entry("replicas quarantined", 10),

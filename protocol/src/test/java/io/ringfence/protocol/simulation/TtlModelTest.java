@@ -21,7 +21,7 @@ class TtlModelTest {
         long real = START + realMillis;
         long stamp = START + stampMillis;
         Stamped entry = new Stamped(EntryId.of(1, ++index), stamp, stamp, real, real, 0, true);
-        model = model.after(entry, 1, event -> {});
+        model = model.after(entry, 1, 0, event -> {});
     }
 
     @Test

@@ -1,0 +1,75 @@
+package io.ringfence.protocol.leader;
+
+import io.ringfence.protocol.Quorum;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.message.ClockReading;
+import io.ringfence.protocol.message.Response;
+import io.ringfence.protocol.replica.SafetyRules;
+import java.util.SortedMap;
+
+/** Keeps the replicated clock at the rate of a majority of the monotonic clocks (ADR 0057). */
+final class LeaderClockRate {
+    /** A clock that gains more than an eighth of the elapsed time has not run, but jumped. */
+    private static final int GAIN_DIVISOR = 8;
+
+    private final SafetyRules rules;
+
+    LeaderClockRate(SafetyRules rules) {
+        this.rules = rules;
+    }
+
+    /** Call before the acknowledgement's wall clock is recorded. */
+    void onAppended(LeaderStep step, Response.Appended m) {
+        ReplicaId from = m.from().replica();
+        long readMillis = m.clock().map(ClockReading::nowMillis).orElse(0L);
+        if (readMillis == 0 || m.sentMillis() == 0 || from.equals(step.localReplica())) return;
+        if (!step.state().phase().replicates()) return;
+        Replication r = step.replication();
+        boolean late = step.now() - m.sentMillis() >= step.settings().checkQuorumMillis();
+        if (late || !m.stream().equals(r.progress().get(from).stream())) return;
+        // The replica read its clock during the round trip. Clocks count whole milliseconds.
+        ClockRates.Rate next =
+                new ClockRates.Rate(
+                        m.stream(),
+                        readMillis - step.now() - 1,
+                        readMillis - m.sentMillis() + 1,
+                        0);
+        ClockRates.Rate last = r.rates().others().get(from);
+        if (last != null && last.stream().equals(m.stream())) {
+            long shift = last.shiftTo(next);
+            next = last.narrowedBy(next, shift > gainMillisMax(step, from) ? 0 : shift);
+        }
+        if (next.equals(last)) return;
+        step.become(r.with(r.rates().with(from, next)));
+        follow(step);
+    }
+
+    /** A suspended leader may have granted leases since it resumed, so that jump must be a step. */
+    private static long gainMillisMax(LeaderStep step, ReplicaId from) {
+        WallClocks.Reading last = step.state().wallClocks().readings().get(from);
+        long silentMillis = last == null ? 0 : step.now() - last.atMillis();
+        return Math.max(silentMillis, step.settings().heartbeatMillis()) / GAIN_DIVISOR;
+    }
+
+    /** Adjusts the replicated clock by the greatest gain that a quorum has reached. */
+    private void follow(LeaderStep step) {
+        Replication r = step.replication();
+        long max = step.settings().checkQuorumMillis() / GAIN_DIVISOR;
+        SortedMap<ReplicaId, Long> gains = LeaderClock.wallMillis(step.state());
+        gains.replaceAll((responding, wall) -> within(max, r.rates().gainMillis(responding)));
+        Quorum quorum = rules.quorum(r.membership().members());
+        long agreed = rules.agreedGain(quorum, gains, step.localReplica()).orElse(0L);
+        ClockRates rest = r.rates().withGains(gain -> within(max, within(max, gain) - agreed));
+        step.become(r.with(rest).with(r.clock().adjusted(agreed, step.now())));
+    }
+
+    /** Shrinks all gains by 1 ms, so that old drift does not excuse a clock that is wrong later. */
+    static void forget(LeaderStep step) {
+        Replication r = step.replication();
+        step.become(r.with(r.rates().withGains(gain -> gain - Long.signum(gain))));
+    }
+
+    private static long within(long max, long millis) {
+        return Math.max(-max, Math.min(millis, max));
+    }
+}
