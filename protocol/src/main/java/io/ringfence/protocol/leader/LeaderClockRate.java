@@ -63,10 +63,10 @@ final class LeaderClockRate {
         step.become(r.with(rest).with(r.clock().adjusted(agreed, step.now())));
     }
 
-    /** Shrinks all gains by 1 ms, so that old drift does not excuse a clock that is wrong later. */
+    /** Call each second. Clocks that are wrong at different times must not form a majority. */
     static void forget(LeaderStep step) {
         Replication r = step.replication();
-        step.become(r.with(r.rates().withGains(gain -> gain - Long.signum(gain))));
+        step.become(r.with(r.rates().withGains(gain -> gain * 7 / 8)));
     }
 
     private static long within(long max, long millis) {

@@ -2,18 +2,20 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Moment;
+import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.leader.ClockRates;
 import io.ringfence.protocol.leader.LeaderRules;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /** Both clocks of one node at a time run fast or slow, as when chrony corrects them. */
 final class SimClockRates implements SimFeature {
-    static final String RATE = "steady time has a majority's rate";
-
     /** The default limit of chrony. */
     private static final int SLEW_PER_MILLE = 83;
 
     private static final long WATCHED_MILLIS = 6_000;
+
+    private static final long FORGOTTEN_MILLIS = 30_000;
 
     /** The allowance for the round trips of a calm network. */
     private static final long TRIP_MILLIS = 60;
@@ -59,14 +61,26 @@ final class SimClockRates implements SimFeature {
     public void afterHealing() {
         List<SimNode> voters = run.voters();
         if (!active || voters.size() < 3) return;
+        SimNode leader = run.leader().orElse(null);
+        if (leader == null) return;
+        // In earlier data formats a step counts as elapsed.
+        if (leader.leader.replication().orElseThrow().log().format() < SteadyTime.FORMAT) return;
         run.nodes().forEach(n -> run.drift(n, 0));
-        SimNode leader = run.leader().orElseThrow();
         LeaderId id = leader.leader.id();
         long heartbeat = run.settings().leader().heartbeatMillis();
         run.pass(2 * heartbeat);
+        run.require("earlier rates are forgotten", FORGOTTEN_MILLIS, () -> hasForgotten(leader));
         slew(chance.nextInt(4) == 0 ? voters.get(chance.nextInt(voters.size())) : leader);
         if (leader.serves()) watch(leader, id, heartbeat / 8 + TRIP_MILLIS);
         correct();
+    }
+
+    private static boolean hasForgotten(SimNode leader) {
+        if (!leader.serves()) return true;
+        ClockRates rates = leader.leader.replication().orElseThrow().rates();
+        return Math.abs(rates.ownGainMillis()) < TRIP_MILLIS / 2
+                && rates.others().values().stream()
+                        .allMatch(rate -> Math.abs(rate.gainMillis()) < TRIP_MILLIS / 2);
     }
 
     /** A lead that is slewed away may slow steady time by 1%. */
@@ -80,7 +94,7 @@ final class SimClockRates implements SimFeature {
             long gained = steadyMillis(leader) - steadyAtStart - elapsed;
             Ledger.check(
                     gained <= slackMillis && gained >= -slackMillis - elapsed / 100,
-                    RATE,
+                    "steady time has a majority's rate",
                     "milliseconds gained, and elapsed",
                     gained,
                     elapsed);

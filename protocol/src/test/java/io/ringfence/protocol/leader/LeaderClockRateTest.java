@@ -138,7 +138,7 @@ class LeaderClockRateTest {
         r2.wallMillis -= 4_000;
         pass(50_000);
         r2.percent = 0;
-        pass(130_000);
+        pass(20_000);
         leaderPercent = SLEW_PERCENT;
 
         pass(5_000);
