@@ -17,6 +17,9 @@ public interface GroupBackup {
     /** The size of all parts together. */
     long bytes();
 
-    /** The next part, up to 1 MiB; empty after the last one. Fails when it cannot be read. */
+    /**
+     * The next part, up to 1 MiB; empty after the last one. Fails when it cannot be read. No part
+     * is repeated, so start a new backup if a stage fails or is cancelled.
+     */
     CompletionStage<Optional<Payload>> next();
 }

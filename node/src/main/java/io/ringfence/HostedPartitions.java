@@ -10,6 +10,7 @@ import io.ringfence.api.GroupMessage;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
@@ -221,7 +222,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      */
     public CompletionStage<Outcome<EntryId>> activate(Duration within) {
         Deadline end = Deadline.after(within);
-        return table.request(end, handle -> handle.activate(end.left()));
+        return Callbacks.detached(table.request(end, handle -> handle.activate(end.left())));
     }
 
     private CompletionStage<List<Outcome<Long>>> change(OutboxChange change, Duration within) {

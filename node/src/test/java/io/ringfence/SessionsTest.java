@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands of sessions, on a group of one replica that takes a snapshot every ten entries. */
 class SessionsTest {
@@ -133,8 +135,9 @@ class SessionsTest {
         assertThat(opened()).isInstanceOf(Outcome.Done.class);
     }
 
-    @Test
-    void aSessionThatIsStillOpeningWhenCloseTimesOutIsClosedLater() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionThatIsStillOpeningWhenCloseIsGivenUpIsClosedLater(boolean cancelled) {
         restart("sessions { open = 1 }");
         assertThat(node.get()).isZero();
         disk.hold(Event.EntriesAppended.class);
@@ -142,8 +145,12 @@ class SessionsTest {
         session.submit("1", Duration.ofMillis(1)).toCompletableFuture().join();
         node.await(() -> assertThat(disk.isWriting()).isTrue());
 
-        assertThat(session.close(Duration.ofMillis(1)).toCompletableFuture().join())
-                .isInstanceOf(Outcome.Unknown.class);
+        if (cancelled) {
+            assertThat(session.close(TestNode.TIMEOUT).toCompletableFuture().cancel(true)).isTrue();
+        } else {
+            assertThat(session.close(Duration.ofMillis(1)).toCompletableFuture().join())
+                    .isInstanceOf(Outcome.Unknown.class);
+        }
         disk.heal();
         node.await(() -> assertThat(opened()).isInstanceOf(Outcome.Done.class));
         assertThat(node.get()).isZero();

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletionStage;
  * A client of a group, for any service in the same cluster, with or without a replica. Get it from
  * {@link RingfenceClient}. A {@code GroupHandle} also implements this interface. Thread-safe. Its
  * callbacks run one at a time, outside the group's actors. A callback may {@code join} another
- * stage; run other blocking work with an {@code …Async} method and your own executor.
+ * stage; run other blocking work with an {@code …Async} method and your own executor. Cancelling or
+ * completing a returned stage does not stop the request.
  *
  * @param <C> commands and queries
  * @param <R> replies

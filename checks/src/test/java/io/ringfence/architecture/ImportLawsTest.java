@@ -2,12 +2,14 @@ package io.ringfence.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.accessTargetWhere;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.dependOnClassesThat;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static io.ringfence.architecture.PackagesTest.PRODUCT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,8 +20,11 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
+import io.ringfence.http.Peers;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.replica.Event;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +62,29 @@ class ImportLawsTest {
         forbid(
                 CORE.and(not(resideInAPackage("io.ringfence.fence.."))),
                 dependOn("java.nio.channels..", "java.nio.file..", "java.sql..", "javax.sql.."));
+    }
+
+    /** {@code PublicStagesTest} cancels those of api and node. The application supplies Peers. */
+    @Test
+    void noOtherModuleReturnsAStage() {
+        noMethods()
+                .that()
+                .arePublic()
+                .and()
+                .areDeclaredInClassesThat()
+                .arePublic()
+                .and()
+                .areDeclaredInClassesThat(inModule("http|client|testkit"))
+                .and()
+                .areDeclaredInClassesThat()
+                .resideOutsideOfPackage("..internal..")
+                .and()
+                .areDeclaredInClassesThat()
+                .areNotAssignableTo(Peers.class)
+                .should()
+                .haveRawReturnType(
+                        assignableTo(CompletionStage.class).or(assignableTo(Future.class)))
+                .check(PRODUCT);
     }
 
     /** Persistence encodes and decodes values, and makes no protocol decisions. */

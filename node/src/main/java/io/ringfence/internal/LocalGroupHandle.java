@@ -236,15 +236,15 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
             MemberChange change, Optional<EntryId> ifAt, Duration within) {
         Payload payload = MembersFormat.encode(change, ifAt);
         Deadline deadline = Deadline.after(within);
-        return guard.whyNot(change, within)
-                .thenCompose(
-                        why ->
-                                why.isPresent()
-                                        ? Requester.rejected(why.get())
-                                        : membersRequest(
-                                                ClientRequest.Kind.CHANGE_MEMBERS,
-                                                payload,
-                                                deadline.left()));
+        Function<Optional<Rejection>, CompletionStage<Outcome<Members>>> send =
+                why ->
+                        why.isPresent()
+                                ? Requester.rejected(why.get())
+                                : membersRequest(
+                                        ClientRequest.Kind.CHANGE_MEMBERS,
+                                        payload,
+                                        deadline.left());
+        return Callbacks.detached(guard.whyNot(change, within).thenCompose(send));
     }
 
     void guardMembers(MemberGuard by) {

@@ -9,6 +9,7 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.Requester;
@@ -36,6 +37,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** The outbox operations of {@link LocalGroupHandle}. */
 final class LocalOutboxes<C, R> {
@@ -196,16 +198,16 @@ final class LocalOutboxes<C, R> {
             String outbox,
             Deadline end,
             BiFunction<OutboxStatus, EntryId, CompletionStage<Outcome<EntryId>>> then) {
-        return group.outboxes(end.left())
-                .thenCompose(
-                        status -> {
-                            if (!(status instanceof Outcome.Done<List<OutboxStatus>> done)) {
-                                return CompletableFuture.completedFuture(Requester.notDone(status));
-                            }
-                            return named(done.result(), outbox)
-                                    .map(found -> then.apply(found, done.at()))
-                                    .orElseGet(() -> unknownOutbox(done.result()));
-                        });
+        Function<Outcome<List<OutboxStatus>>, CompletionStage<Outcome<EntryId>>> onStatus =
+                status -> {
+                    if (!(status instanceof Outcome.Done<List<OutboxStatus>> done)) {
+                        return CompletableFuture.completedFuture(Requester.notDone(status));
+                    }
+                    return named(done.result(), outbox)
+                            .map(found -> then.apply(found, done.at()))
+                            .orElseGet(() -> unknownOutbox(done.result()));
+                };
+        return Callbacks.detached(group.outboxes(end.left()).thenCompose(onStatus));
     }
 
     private static Optional<OutboxStatus> named(List<OutboxStatus> all, String name) {

@@ -115,10 +115,12 @@ final class KeptLease<R> {
         inOrder(this::acquireUnlessHeld)
                 .whenComplete(
                         (taken, failure) -> {
+                            // Before completion, because the caller's callbacks may block.
+                            if (failure == null) taken.ifPresent(this::keepAlive);
                             if (failure == null) result.complete(taken.isPresent());
                             else result.completeExceptionally(cause(failure));
                             // Only after completion: a loss must not be reported before the grant.
-                            if (failure == null) taken.ifPresent(held -> keepAlive(held, lost));
+                            if (failure == null) taken.ifPresent(held -> reportLoss(held, lost));
                         });
         return result;
     }
@@ -203,8 +205,7 @@ final class KeptLease<R> {
         claim = now;
     }
 
-    /** Starts the renewals and the expiry timer, once for each holding. */
-    private void keepAlive(Holding held, Consumer<Optional<Throwable>> lost) {
+    private void reportLoss(Holding held, Consumer<Optional<Throwable>> lost) {
         held.loss
                 .thenAccept(lost)
                 .exceptionally(
@@ -212,6 +213,10 @@ final class KeptLease<R> {
                             LOG.error("the callback for the lost lease {} failed", name, failure);
                             return null;
                         });
+    }
+
+    /** Starts the renewals and the expiry timer, once for each holding. */
+    private void keepAlive(Holding held) {
         synchronized (this) {
             if (held.renewing) return;
             held.renewing = true;

@@ -287,6 +287,36 @@ class KeptLeaseTest {
     }
 
     @Test
+    void aLeaseIsRenewedWhileACallbackOnItsGrantBlocks() {
+        group.way(Way.LOST);
+        CompletionStage<Boolean> work =
+                acquire(a)
+                        .thenApply(
+                                held -> {
+                                    clock.pass(TIMEOUT.multipliedBy(2));
+                                    return a.token().isPresent();
+                                });
+        group.way(Way.GOOD);
+        clock.pass(KeptLease.RETRY_DELAY);
+        assertThat(now(work)).isTrue();
+    }
+
+    @Test
+    void cancelledOperationsAreCarriedOut() {
+        group.way(Way.LOST);
+        assertThat(acquire(a).cancel(true)).isTrue();
+        group.way(Way.GOOD);
+        clock.pass(TIMEOUT.multipliedBy(2));
+        assertThat(a.token()).isPresent();
+
+        group.way(Way.LOST);
+        assertThat(a.release().toCompletableFuture().cancel(true)).isTrue();
+        group.way(Way.GOOD);
+        clock.pass(KeptLease.RETRY_DELAY);
+        held(b);
+    }
+
+    @Test
     @DisplayName("the loss is reported after acquire has completed")
     void aLossIsReportedAfterTheGrant() {
         List<String> order = new ArrayList<>();
