@@ -70,7 +70,9 @@ public final class Effects {
     }
 
     /**
-     * Also sends a command to the partition of its key: see {@link Partitioned#send}.
+     * Also sends a command to the partition of its key: see {@link Partitioned#send}. Start the
+     * chain with that method if you can, because the compiler checks its argument. This does not
+     * send anything to the outbox of {@link #publish}.
      *
      * @param command of the state machine's command type; any other value rejects the decision
      */

@@ -4,6 +4,7 @@ import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
+import io.ringfence.api.internal.EventSourcedMachine.EncodingFailure;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,6 +64,8 @@ record Call(Codec<?, ?> codec, LogEntry at, Object command) {
         } catch (NullPointerException e) {
             if (Shape.containsNull(command)) return Optional.empty();
             throw error(method, e);
+        } catch (EncodingFailure e) {
+            throw violation(Property.NO_PROGRAMMING_ERROR, e.getMessage()).causedBy(e);
         } catch (Exception e) {
             return Optional.empty();
         } catch (Error e) {

@@ -7,6 +7,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.DecisionEffects;
+import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.PendingEffects;
@@ -33,6 +34,7 @@ final class Leaders<S, C, E, R> {
     private static final int FIRINGS_MAX = 16;
 
     private final EventSourced<S, C, E, R> machine;
+    private final EventSourcedMachine<S, C, E, R> inGroup;
     private final Codec<C, R> codec;
     private final Generators<C> clients;
     private final Map<LogEntry, E> decided = new HashMap<>();
@@ -41,6 +43,7 @@ final class Leaders<S, C, E, R> {
 
     Leaders(EventSourcedSource<S, C, E, R> source, Generators<C> clients) {
         this.machine = source.machine();
+        this.inGroup = new EventSourcedMachine<>(machine);
         this.codec = machine.codec();
         this.clients = clients;
         this.replicas = new Subject<>(EventMachine.source(source), decided::get);
@@ -133,7 +136,7 @@ final class Leaders<S, C, E, R> {
             String key = ahead.timers().timers().first().key();
             EntryCheck.Given<S> given = states.given(state, input);
             Decision<E, R> decision =
-                    Call.onTimer(input, key, () -> machine.onTimer(state, context, key));
+                    Call.onTimer(input, key, () -> routed(machine.onTimer(state, context, key)));
             states.requireUnchanged(given, Property.DECIDING_CHANGES_NOTHING);
             List<LogEntry> entries = decision.events().stream().map(e -> entry(input, e)).toList();
             S after = Call.onTimer(input, key, () -> fold(state, entries));
@@ -147,6 +150,12 @@ final class Leaders<S, C, E, R> {
                             DecisionEffects.of(decision).firing(key, context.timeMillis()));
         }
         return ahead;
+    }
+
+    /** Throws as a leader does, if the decision has a message that cannot be sent. */
+    private Decision<E, R> routed(Decision<E, R> decision) {
+        if (decision != null) decision.effects().messages().forEach(inGroup::receiver);
+        return decision;
     }
 
     private S fold(S before, List<LogEntry> entries) {
@@ -177,7 +186,7 @@ final class Leaders<S, C, E, R> {
 
         Call call = new Call(codec, input, command);
         Optional<Decision<E, R>> decision =
-                call.decide(() -> machine.decide(state, context(ahead, input), command));
+                call.decide(() -> routed(machine.decide(state, context(ahead, input), command)));
         states.requireUnchanged(given, Property.DECIDING_CHANGES_NOTHING);
         if (decision.isEmpty()) return ahead;
         R reply = decision.get().reply();

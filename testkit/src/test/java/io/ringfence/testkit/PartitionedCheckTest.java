@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
+import io.ringfence.api.EventSourced;
 import io.ringfence.api.Partitioned;
 import io.ringfence.outbox.Outbox;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -72,6 +74,36 @@ class PartitionedCheckTest {
         }
     }
 
+    static final class Mistyped extends Relay {
+        @Override
+        public Decision<String, String> decide(String state, Context context, Hop hop) {
+            return Decision.publish("x").send("no command").persist(hop.text(), "");
+        }
+    }
+
+    /** Sends from a timer. */
+    static final class Unpartitioned implements EventSourced<String, Hop, String, String> {
+        @Override
+        public String empty() {
+            return "";
+        }
+
+        @Override
+        public Decision<String, String> decide(String state, Context context, Hop hop) {
+            return Decision.schedule("t", Instant.EPOCH).reply("");
+        }
+
+        @Override
+        public Decision<String, String> onTimer(String state, Context context, String key) {
+            return Decision.cancel("t").send(new Hop("a", List.of(), "")).reply("");
+        }
+
+        @Override
+        public String apply(String state, String text) {
+            return state;
+        }
+    }
+
     private static Hop any(RandomGenerator random) {
         return new Hop("k" + random.nextInt(9), List.of("z"), "both");
     }
@@ -132,6 +164,36 @@ class PartitionedCheckTest {
                                         .run())
                 .hasMessageContainingAll(
                         "no message throws", "the account is closed", "-Dringfence.seed=1");
+    }
+
+    @Test
+    void aMessageThatIsNotACommandIsAnErrorWithAdvice() {
+        String[] advice = {"sends a java.lang.String, which is not one of its commands", "publish"};
+        var run = MachineRun.partitioned(new Mistyped(), 2);
+
+        assertThatThrownBy(() -> run.submit(new Hop("a", List.of(), "1")))
+                .hasMessageStartingWith("state machine error: ")
+                .hasMessageContainingAll(advice);
+        assertThat(run.states()).containsOnly("");
+        assertThatThrownBy(
+                        () ->
+                                MachineCheck.of(Mistyped::new)
+                                        .commands(PartitionedCheckTest::any)
+                                        .seeds(1)
+                                        .run())
+                .hasMessageContaining("no command causes a programming error")
+                .hasMessageContainingAll(advice);
+    }
+
+    @Test
+    void theCheckFindsAMessageOfAStateMachineWithoutPartitions() {
+        assertThatThrownBy(
+                        () ->
+                                MachineCheck.of(Unpartitioned::new)
+                                        .commands(PartitionedCheckTest::any)
+                                        .seeds(1)
+                                        .run())
+                .hasMessageContainingAll("every timer fires", "implements Partitioned");
     }
 
     @Test

@@ -33,6 +33,11 @@ import java.util.function.Supplier;
  * contains commands, every replica decides and applies those commands.
  */
 public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C, R> {
+    private static final String NOT_PARTITIONED =
+            "only a state machine that implements Partitioned can send commands";
+    private static final String PUBLISH =
+            ". To put a value into an outbox, use publish(outbox).persist(event, reply)";
+
     private final EventSourced<S, C, E, R> definition;
     private final Codec<C, R> codec;
     private final EventCodec<E> events;
@@ -101,8 +106,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     /** Throws {@link IllegalArgumentException} unless the state machine is {@link Partitioned}. */
     public String key(C command) {
         if (definition instanceof Partitioned<S, C, E, R> keyed) return keyed.key(command);
-        throw new IllegalArgumentException(
-                "only a state machine that implements Partitioned can send commands");
+        throw new IllegalArgumentException(NOT_PARTITIONED);
     }
 
     /** The partition of the command's key, unless that is this one. May throw anything. */
@@ -144,7 +148,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return events;
     }
 
-    /** An event or a reply cannot be encoded, or is not read back as the same value. */
+    /** An event, a message or a reply cannot be encoded, or is not read back as the same value. */
     public static final class EncodingFailure extends IllegalArgumentException {
         private EncodingFailure(String message, Throwable cause) {
             super(FailureText.ERROR + message, cause);
@@ -209,13 +213,13 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
                 encoded, reply.get(), Optional.empty(), after, decoded, effects(decision));
     }
 
-    @SuppressWarnings("unchecked") // a value of another type fails in the key function
+    @SuppressWarnings("unchecked") // receiver has checked the type
     private EntryEffects effects(Decision<E, R> decision) {
         EntryEffects effects = DecisionEffects.of(decision);
         if (decision.effects().messages().isEmpty()) return effects;
         List<Sent> sent = new ArrayList<>();
         for (Object each : decision.effects().messages()) {
-            int receiver = Partition.of(key((C) each), partition.count());
+            int receiver = receiver(each);
             try {
                 sent.add(Sent.to(receiver, Payload.wrap(codec.encodeCommand((C) each))));
             } catch (Throwable e) {
@@ -223,6 +227,18 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             }
         }
         return effects.sending(sent);
+    }
+
+    /** The partition of a message. {@link io.ringfence.api.Effects#send} accepts any value. */
+    @SuppressWarnings("unchecked") // a value of another type fails in the key function
+    public int receiver(Object message) {
+        if (!isPartitioned(this)) throw new EncodingFailure(NOT_PARTITIONED + PUBLISH, null);
+        try {
+            return Partition.of(key((C) message), partition.count());
+        } catch (ClassCastException e) {
+            String what = "the state machine sends a " + message.getClass().getName();
+            throw new EncodingFailure(what + ", which is not one of its commands" + PUBLISH, e);
+        }
     }
 
     private Payload encode(E event) {
