@@ -113,10 +113,13 @@ final class KeptLease<R> {
     CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> lost) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         inOrder(this::acquireUnlessHeld)
+                // Before completion, because the caller's callbacks may block.
                 .whenComplete(
                         (taken, failure) -> {
-                            // Before completion, because the caller's callbacks may block.
                             if (failure == null) taken.ifPresent(this::keepAlive);
+                        })
+                .whenComplete(
+                        (taken, failure) -> {
                             if (failure == null) result.complete(taken.isPresent());
                             else result.completeExceptionally(cause(failure));
                             // Only after completion: a loss must not be reported before the grant.
