@@ -205,11 +205,14 @@ public final class PendingRequests<T> {
     private static boolean needsResend(PendingRequest<?> pending, Outcome<Payload> outcome) {
         if (!pending.request().repeatableWrite()) return false;
         if (outcome instanceof Outcome.Unknown<Payload>) return true;
-        boolean full =
-                outcome instanceof Outcome.Rejected<Payload> o
-                        && (o.rejection() instanceof Rejection.Overloaded
-                                || o.rejection() instanceof Rejection.SessionsFull);
-        return full && pending.maybeApplied();
+        if (!pending.maybeApplied() || !(outcome instanceof Outcome.Rejected<Payload> o)) {
+            return false;
+        }
+        // Room may never come, and the session acknowledges nothing past a command that waits.
+        if (o.rejection().full() || o.rejection() instanceof Rejection.SessionsFull) {
+            return pending.sent() <= DOUBLINGS_MAX;
+        }
+        return o.rejection() instanceof Rejection.Overloaded;
     }
 
     private void pause(PendingRequest<T> pending, String reason) {

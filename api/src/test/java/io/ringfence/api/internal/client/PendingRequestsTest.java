@@ -230,6 +230,29 @@ class PendingRequestsTest {
         assertThat(pendingRequests.assignAllTo("L2")).isEmpty();
     }
 
+    /** Later commands cannot acknowledge past it, so their replies would fill the session. */
+    @Test
+    void aCommandInDoubtThatFindsNoRoomDoesNotHoldUpItsSessionUntilItsDeadline() {
+        for (Rejection noRoom :
+                List.of(
+                        new Rejection.SessionsFull("no room", 1_000),
+                        Rejection.Overloaded.ofFull("no room"))) {
+            long id = addInSession();
+            pendingRequests.gone("L1", GONE);
+            int attempts = 0;
+            for (long millis = 1_000; millis < 10_000; millis += 50) {
+                pendingRequests.expire(millis);
+                if (pendingRequests.assignAllTo("L2").isEmpty()) continue;
+                attempts++;
+                pendingRequests.settle(id, new Outcome.Rejected<>(noRoom));
+            }
+            assertThat(attempts).as("room may come soon").isGreaterThan(1);
+            assertThat(outcomes).hasSize(1);
+            assertThat(((Outcome.Unknown<Payload>) outcomes.remove(0)).reason())
+                    .endsWith("no room");
+        }
+    }
+
     @Test
     @DisplayName("C1 a command that may have been applied is never reported as rejected")
     void aCommandThatMayHaveBeenAppliedIsNotRejected() {
