@@ -22,7 +22,12 @@ import io.ringfence.api.GroupMessage;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.RingfenceClient;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.outbox.Outbox;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Metadata;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +78,21 @@ class PartitionsTest {
 
     private static long received(String account) {
         return done(ledger.query(new Read(account), TIMEOUT)).received();
+    }
+
+    @Test
+    void thePartitionsOfAClientDivideItsLimitForWaitingRequests() {
+        received("a");
+        // No node has a fourth partition, so its requests wait as in an outage.
+        Requester<?, ?> unserved = hosts.partitions("r1").router().partition(3).requester();
+        Payload command = Payload.wrap(new byte[1 << 20]);
+        for (long bytes = 0; bytes < WaitingBytes.SERVICE_BYTES_MAX / 3; bytes += command.size()) {
+            unserved.submitRaw(command, Metadata.NONE, TIMEOUT);
+        }
+        assertThat(unserved.submitRaw(command, Metadata.NONE, TIMEOUT).toCompletableFuture().join())
+                .isInstanceOfSatisfying(
+                        Outcome.Rejected.class,
+                        o -> assertThat(o.rejection()).isInstanceOf(Rejection.Overloaded.class));
     }
 
     /** Returns once a transfer to another partition has arrived. */

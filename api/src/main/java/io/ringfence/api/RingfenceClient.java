@@ -7,6 +7,7 @@ import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.LibraryDefaults;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.ServiceClient;
+import io.ringfence.api.internal.client.WaitingBytes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -73,7 +74,8 @@ public final class RingfenceClient implements Extension {
         requireRoom(name, known);
         String suffix = known.isEmpty() ? "" : "." + known.size();
         GroupClient<C, R> started =
-                ServiceClient.start(system, name, suffix, codec, commandBytesMax);
+                ServiceClient.start(
+                        system, name, suffix, codec, commandBytesMax, WaitingBytes::ofGroup);
         known.put(codec, started);
         return started;
     }

@@ -7,6 +7,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.client.ClientActor;
+import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.WriterLease;
 import java.time.Duration;
@@ -62,6 +63,7 @@ final class LeaseGroups implements Extension {
             String name, String group, Codec<C, R> codec) {
         int bytesMax = Math.toIntExact(settings.getBytes("command-size"));
         String actor = "ringfence-leases-" + name;
-        return ClientActor.start(system, actor, group, codec, bytesMax)::submit;
+        return ClientActor.start(system, actor, group, codec, bytesMax, WaitingBytes::ofGroup)
+                ::submit;
     }
 }

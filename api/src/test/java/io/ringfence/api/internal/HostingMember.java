@@ -12,6 +12,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientActor;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
@@ -59,7 +60,7 @@ final class HostingMember implements AutoCloseable {
                         "ringfence-" + GROUP,
                         Props.empty());
         Config settings = kit.system().settings().config().getConfig("ringfence.client");
-        this.service = kit.spawn(ClientActor.create(GROUP, settings));
+        this.service = kit.spawn(ClientActor.create(GROUP, settings, WaitingBytes::ofGroup));
     }
 
     static HostingMember start() {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Sends the requests of a service to a node that hosts the group: the leader's node once it is
@@ -67,6 +68,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private final DeathWatch gateways;
     private final Backlogs backlogs;
     private final int requestsMax;
+    private final LongSupplier waitingBytesMax;
     private final Duration tick;
     private final PendingRequests<ActorRef<ClientWire.ToNode>> pendingRequests;
     private final ActorRef<ClientWire.ToService> gatewayAdapter;
@@ -85,18 +87,26 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     /**
      * @param settings the section {@code ringfence.client}
+     * @param waitingBytesMax the current limit for the requests that wait
      */
-    public static Behavior<Command> create(String group, Config settings) {
+    public static Behavior<Command> create(
+            String group, Config settings, LongSupplier waitingBytesMax) {
         return Actors.withTimers(
-                (context, timers) -> new ClientActor(context, timers, group, settings));
+                (context, timers) ->
+                        new ClientActor(context, timers, group, settings, waitingBytesMax));
     }
 
     /** Starts the actor under that name, and returns a requester that sends to it. */
     public static <C, R> Requester<C, R> start(
-            ActorSystem<?> system, String name, String group, Codec<C, R> codec, int bytesMax) {
+            ActorSystem<?> system,
+            String name,
+            String group,
+            Codec<C, R> codec,
+            int bytesMax,
+            LongSupplier waitingBytesMax) {
         Config settings = system.settings().config().getConfig("ringfence.client");
         ActorRef<Command> actor =
-                system.systemActorOf(create(group, settings), name, Props.empty());
+                system.systemActorOf(create(group, settings, waitingBytesMax), name, Props.empty());
         Callbacks callbacks = new Callbacks(group, system.executionContext());
         return new Requester<>(
                 callbacks, codec, bytesMax, system, one -> actor.tell(new Send(one)));
@@ -106,8 +116,10 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             String group,
-            Config settings) {
+            Config settings,
+            LongSupplier waitingBytesMax) {
         super(context);
+        this.waitingBytesMax = waitingBytesMax;
         context.setLoggerName(ClientActor.class);
         this.group = group;
         this.nodes = new HostingNodes(context.getSystem(), group);
@@ -139,7 +151,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private Behavior<Command> onSend(Send m) {
-        long bytesMax = WaitingBytes.SERVICE_BYTES_MAX;
+        long bytesMax = waitingBytesMax.getAsLong();
         if (!pendingRequests.admits(m.request(), requestsMax, bytesMax, tick)) return this;
         pendingRequests.add(m.request(), nowMillis());
         activeSinceConnect = true;

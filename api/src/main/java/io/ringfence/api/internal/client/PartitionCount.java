@@ -32,6 +32,11 @@ final class PartitionCount {
         this.table = table;
     }
 
+    /** The number, or 1 until it is known. */
+    int known() {
+        return attempt.getNow(null) instanceof Outcome.Done<Integer> done ? done.result() : 1;
+    }
+
     /** {@code Done} with the number, or {@code Rejected}. */
     CompletionStage<Outcome<Integer>> within(Deadline deadline) {
         CompletableFuture<Outcome<Integer>> known = attempt;

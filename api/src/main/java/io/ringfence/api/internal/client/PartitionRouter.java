@@ -58,7 +58,9 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
         this.codec = codec;
         this.key = key;
         this.commandBytesMax = commandBytesMax;
-        this.table = ServiceClient.start(system, group, suffix, codec, commandBytesMax);
+        this.table =
+                ServiceClient.start(
+                        system, group, suffix, codec, commandBytesMax, WaitingBytes::ofGroup);
         this.count = new PartitionCount(group, table.requester());
         this.ref =
                 system.systemActorOf(
@@ -92,7 +94,12 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
                 number,
                 n ->
                         ServiceClient.start(
-                                system, Partition.name(group, n), suffix, codec, commandBytesMax));
+                                system,
+                                Partition.name(group, n),
+                                suffix,
+                                codec,
+                                commandBytesMax,
+                                () -> WaitingBytes.ofPartition(count.known())));
     }
 
     @Override

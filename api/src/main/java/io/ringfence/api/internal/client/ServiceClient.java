@@ -18,9 +18,11 @@ import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 
 /** The client of a group that needs no replica on its own node. */
-public record ServiceClient<C, R>(Requester<C, R> requester, ActorRef<GroupMessage<C, R>> ref)
+public record ServiceClient<C, R>(
+        Requester<C, R> requester, ActorRef<GroupMessage<C, R>> ref, LongSupplier waitingBytesMax)
         implements GroupClient<C, R> {
     /**
      * @param suffix distinguishes the actors of several clients of one group by a dot, which no
@@ -31,9 +33,11 @@ public record ServiceClient<C, R>(Requester<C, R> requester, ActorRef<GroupMessa
             String group,
             String suffix,
             Codec<C, R> codec,
-            int commandBytesMax) {
+            int commandBytesMax,
+            LongSupplier waitingBytesMax) {
         String actor = "ringfence-client-" + group + suffix;
-        Requester<C, R> requester = ClientActor.start(system, actor, group, codec, commandBytesMax);
+        Requester<C, R> requester =
+                ClientActor.start(system, actor, group, codec, commandBytesMax, waitingBytesMax);
         Behavior<GroupMessage<C, R>> behavior =
                 GroupBehavior.create(
                         requester,
@@ -42,7 +46,8 @@ public record ServiceClient<C, R>(Requester<C, R> requester, ActorRef<GroupMessa
                                         ServingWatcher.create(requester, subscriber)));
         return new ServiceClient<>(
                 requester,
-                system.systemActorOf(behavior, "ringfence-group-" + group + suffix, Props.empty()));
+                system.systemActorOf(behavior, "ringfence-group-" + group + suffix, Props.empty()),
+                waitingBytesMax);
     }
 
     @Override
@@ -68,7 +73,7 @@ public record ServiceClient<C, R>(Requester<C, R> requester, ActorRef<GroupMessa
 
     @Override
     public SessionRequester<C, R> session() {
-        return new SessionRequester<>(requester, WaitingBytes.SERVICE_BYTES_MAX);
+        return new SessionRequester<>(requester, waitingBytesMax.getAsLong());
     }
 
     @Override

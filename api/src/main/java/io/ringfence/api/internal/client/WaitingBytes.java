@@ -9,6 +9,8 @@ public final class WaitingBytes {
     /** The limit for each group of a service, which has no budget: a twentieth of its heap. */
     public static final long SERVICE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 20;
 
+    private static final long PARTITION_BYTES_MIN = 512 << 10;
+
     /** Roughly the heap that a request takes beside its payload. */
     private static final int OVERHEAD_BYTES = 256;
 
@@ -16,6 +18,16 @@ public final class WaitingBytes {
     private static final long SMALL_RESERVE_BYTES = 512 << 10;
 
     private WaitingBytes() {}
+
+    /** The limit for a client of a whole group. */
+    public static long ofGroup() {
+        return SERVICE_BYTES_MAX;
+    }
+
+    /** The partitions of a group divide its limit, because an outage may hit all of them. */
+    static long ofPartition(int count) {
+        return Math.max(PARTITION_BYTES_MIN, SERVICE_BYTES_MAX / count);
+    }
 
     static long of(ClientRequest request) {
         return (long) OVERHEAD_BYTES + request.sizeBytes();

@@ -189,7 +189,10 @@ class DeathWatchTest {
         ClientRequest write =
                 new ClientRequest(
                         ClientRequest.Kind.COMMAND, Payload.EMPTY, TIMEOUT, outcome::complete);
-        here.systemActorOf(ClientActor.create("g", settings), "service", Props.empty())
+        here.systemActorOf(
+                        ClientActor.create("g", settings, WaitingBytes::ofGroup),
+                        "service",
+                        Props.empty())
                 .tell(new ClientActor.Send(write));
         assertThat(outcome.join()).isEqualTo(DONE);
     }
