@@ -1,0 +1,13 @@
+package io.ringfence.internal;
+
+import io.ringfence.GroupHandle;
+import io.ringfence.internal.context.GroupContext;
+
+/** Lets the tests of other packages read what a running replica holds. */
+public final class Contexts {
+    private Contexts() {}
+
+    public static GroupContext of(GroupHandle<?, ?> replica) {
+        return ((LocalGroupHandle<?, ?>) replica).running().shared();
+    }
+}

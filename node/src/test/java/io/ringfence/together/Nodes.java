@@ -1,0 +1,159 @@
+package io.ringfence.together;
+
+import static io.ringfence.TestMember.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ringfence.Group;
+import io.ringfence.GroupHandle;
+import io.ringfence.HostedPartitions;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.TestMember;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.internal.Contexts;
+import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.persistence.Journal;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.together.Jobs.Command;
+import io.ringfence.together.Jobs.Reply;
+import io.ringfence.together.Scenario.Way;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The nodes of one scenario in this JVM. Each has a PostgreSQL, and a replica of each partition.
+ */
+final class Nodes implements AutoCloseable {
+    record Replica(
+            int partition,
+            GroupHandle<Command, Reply> handle,
+            GroupContext context,
+            Map<Way, Handler> handlers) {
+        PendingEffects effects() {
+            return context.decisions().effects().pending();
+        }
+
+        String name() {
+            return context.group() + " on " + context.replica();
+        }
+    }
+
+    private final Scenario scenario;
+    private final Jobs jobs;
+    private final Faults faults;
+    private final Group<?, Command, Reply> group;
+    private final MeterRegistry meters = new SimpleMeterRegistry();
+    private final List<ReplicaHost<Command, Reply>> hosts = new ArrayList<>();
+    private final List<Replica> replicas = new ArrayList<>();
+
+    Nodes(Scenario scenario, Jobs jobs, Faults faults) {
+        this.scenario = scenario;
+        this.jobs = jobs;
+        this.faults = faults;
+        this.group =
+                Group.of("jobs", jobs)
+                        .withPartitions(scenario.partitions())
+                        .withVoters(scenario.nodeNames().toArray(String[]::new));
+    }
+
+    void start(Path root) throws InterruptedException {
+        Config settings =
+                ConfigFactory.parseString(scenario.settings())
+                        .withFallback(TestSettings.QUICK_CLUSTER)
+                        .withFallback(TestSettings.REPLICA);
+        List<String> addresses = new ArrayList<>();
+        for (String node : scenario.nodeNames()) {
+            addresses.add("127.0.0.1:" + TestPorts.free());
+            hosts.add(
+                    ReplicaSetup.of(group, root.resolve(node))
+                            .withOverrides(settings)
+                            .withNode(node, addresses.get(hosts.size()))
+                            .withSeeds("akka://ringfence@" + addresses.get(0))
+                            .withMetrics(meters)
+                            .start());
+        }
+        emptyHeaps();
+        for (ReplicaHost<Command, Reply> host : hosts) {
+            for (int p = 0; p < scenario.partitions(); p++) addReplica(host.partitioned(group), p);
+        }
+    }
+
+    private void addReplica(HostedPartitions<Command, Reply> node, int partition) {
+        await(() -> assertThat(node.current().flatMap(all -> all.replica(partition))).isPresent());
+        GroupHandle<Command, Reply> handle =
+                node.current().orElseThrow().replica(partition).orElseThrow();
+        GroupContext context = Contexts.of(handle);
+        Map<Way, Handler> handlers = new EnumMap<>(Way.class);
+        for (Way outbox : Way.OUTBOXES) {
+            handlers.put(outbox, new Handler(outbox, context, jobs, faults));
+            handle.deliver(jobs, handlers.get(outbox).outbox(scenario));
+        }
+        replicas.add(new Replica(partition, handle, context, handlers));
+    }
+
+    /** Node by node, and for each node in the order of the partitions. */
+    List<Replica> replicas() {
+        return replicas;
+    }
+
+    /** The client of the last node. */
+    HostedPartitions<Command, Reply> client() {
+        return hosts.get(hosts.size() - 1).partitioned(group);
+    }
+
+    MeterRegistry meters() {
+        return meters;
+    }
+
+    void fillHeap(int node, int percent) {
+        NodeHeap.of(hosts.get(node).system()).assumePercent(percent);
+    }
+
+    void emptyHeaps() {
+        for (int node = 0; node < hosts.size(); node++) fillHeap(node, 10);
+    }
+
+    /** No node can write its journal meanwhile. */
+    void withHungDatabases(Runnable meanwhile) throws SQLException {
+        List<Connection> locks = new ArrayList<>();
+        try {
+            for (ReplicaHost<Command, Reply> host : hosts) {
+                Connection sql =
+                        Journal.database(host.system().settings().config()).connect(TIMEOUT);
+                locks.add(sql);
+                sql.setAutoCommit(false);
+                try (Statement statement = sql.createStatement()) {
+                    statement.execute(
+                            "SET idle_in_transaction_session_timeout = 0; SET lock_timeout = 0;"
+                                    + " SET statement_timeout = 0;"
+                                    + " LOCK TABLE event_journal IN EXCLUSIVE MODE");
+                }
+            }
+            meanwhile.run();
+        } finally {
+            for (Connection sql : locks) sql.close();
+        }
+    }
+
+    void await(Runnable assertion) {
+        TestMember.await(hosts.get(0).system(), assertion);
+    }
+
+    @Override
+    public void close() {
+        faults.end();
+        hosts.parallelStream().forEach(ReplicaHost::close);
+    }
+}
