@@ -28,14 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 class HeldResultsTest {
     private static final int EVENTS = 1_000;
     private static final int CALLS = 4;
-    private static final int COMMAND_CHARS = 100_000;
 
     @Test
     void rejectedResultsStayWithinTheBudgetAndDrainOnceTheGroupHasRoom(@TempDir Path root)
             throws Exception {
         Path output = root.resolve("output");
         Process node =
-                TestJvm.of("-Xmx96m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError", Program.class)
+                TestJvm.of("-Xmx64m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError", Program.class)
                         .redirectOutput(output.toFile())
                         .start();
         try {
@@ -47,7 +46,7 @@ class HeldResultsTest {
         assertThat(node.exitValue()).as(Files.readString(output)).isZero();
     }
 
-    /** Counts the long commands. Any other command publishes all events. */
+    /** Counts the commands of the handler. */
     private record Orders() implements EventSourced<Integer, String, String, Integer> {
         @Override
         public Integer empty() {
@@ -57,7 +56,7 @@ class HeldResultsTest {
         @Override
         public Decision<String, Integer> decide(Integer state, Context context, String command) {
             if (command.equals("count")) return Decision.reply(state);
-            if (command.length() == COMMAND_CHARS) return Decision.persist("answered", state);
+            if (!command.equals("publish")) return Decision.persist("answered", state);
             List<String> events = IntStream.range(0, EVENTS).mapToObj(i -> "order " + i).toList();
             return Decision.publish("out").persistAll(events, state);
         }
@@ -75,6 +74,9 @@ class HeldResultsTest {
 
     /** Runs in the other JVM. */
     public static final class Program {
+        /** Falls once the group has room, which only makes the rest of the test shorter. */
+        private static volatile int commandChars = 100_000;
+
         private Program() {}
 
         public static void main(String[] args) {
@@ -93,14 +95,16 @@ class HeldResultsTest {
                         () ->
                                 assertThat(status(node).problem().orElse(""))
                                         .contains("r1 is full", "No call starts"));
-                // A quarter of the outboxes' share is 480 KB.
-                assertThat(calls.get()).isLessThanOrEqualTo(5 + CALLS);
+                // A quarter of the outboxes' share is about 320 KB.
+                assertThat(calls.get()).isLessThanOrEqualTo(4 + CALLS);
 
+                commandChars = 1;
                 assume(node, 10);
                 node.await(() -> assertThat(node.query("count")).isEqualTo(EVENTS));
                 node.await(() -> assertThat(status(node).problem()).isEmpty());
                 assertThat(calls).hasValue(EVENTS);
             }
+            System.exit(0);
         }
 
         private static Outbox<String, String> outbox(AtomicInteger calls) {
@@ -109,7 +113,7 @@ class HeldResultsTest {
                     DeliveryPolicy.DEFAULT.withConcurrency(CALLS, (String event) -> event),
                     next -> {
                         calls.incrementAndGet();
-                        return Optional.of("x".repeat(COMMAND_CHARS));
+                        return Optional.of("x".repeat(commandChars));
                     });
         }
 
