@@ -10,6 +10,18 @@ public final class TestJvm {
 
     private TestJvm() {}
 
+    /** The options that choose each collector of this JDK. */
+    public static List<String> collectors() {
+        List<String> all = new ArrayList<>();
+        for (String name : List.of("Serial", "Parallel", "G1", "Z", "Shenandoah")) {
+            all.add("-XX:+Use" + name + "GC");
+        }
+        if (Runtime.version().feature() >= 25) {
+            all.add("-XX:+UseShenandoahGC -XX:ShenandoahGCMode=generational");
+        }
+        return all;
+    }
+
     /**
      * @param options of the JVM, separated by spaces
      */

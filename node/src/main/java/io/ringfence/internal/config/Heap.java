@@ -10,11 +10,15 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.management.JMException;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
@@ -33,17 +37,36 @@ public final class Heap {
     /** These collectors stand for the pauses of a concurrent cycle, and have no useful figures. */
     private static final Pattern PAUSES = Pattern.compile(".* Pauses|G1 Concurrent GC");
 
-    private static final Pattern YOUNG =
-            Pattern.compile("G1 Young Generation|Copy|PS Scavenge|ZGC Minor Cycles");
+    /** What a collector's own collections leave. The names in lower case are OpenJ9's. */
+    enum Kind {
+        /** Old garbage. */
+        YOUNG,
+        /** Only live objects. */
+        FULL,
+        /** What the application has allocated meanwhile, and garbage for the next cycle. */
+        CONCURRENT,
+        UNKNOWN;
 
-    /** The application allocates during a cycle, which may also leave garbage for the next. */
-    private static final Pattern CONCURRENT = Pattern.compile(".* Cycles");
+        static Kind of(String collector) {
+            return switch (collector) {
+                case "G1 Young Generation", "Copy", "PS Scavenge", "ZGC Minor Cycles" -> YOUNG;
+                case "scavenge", "partial gc" -> YOUNG;
+                case G1, "MarkSweepCompact", "PS MarkSweep" -> FULL;
+                case SHENANDOAH, "ZGC Cycles", "ZGC Major Cycles" -> CONCURRENT;
+                case "global", "global garbage collect" -> CONCURRENT;
+                default -> UNKNOWN;
+            };
+        }
+    }
 
+    private static final String G1 = "G1 Old Generation";
+    private static final String SHENANDOAH = "Shenandoah Cycles";
     private static final int CYCLES_MAX = 4;
 
-    /**
-     * A further cycle is not worthwhile after one that freed less than the heap divided by this.
-     */
+    /** How often Shenandoah's regions are read in the time of two cycles, to find them marked. */
+    private static final int READS_MAX = 16;
+
+    /** A difference of less than the heap divided by this is not worth another measurement. */
     private static final int FREED_DIVISOR = 50;
 
     private static final Heap INSTANCE = new Heap();
@@ -58,6 +81,8 @@ public final class Heap {
             ManagementFactory.getGarbageCollectorMXBeans().stream()
                     .filter(collector -> !PAUSES.matcher(collector.getName()).matches())
                     .toList();
+    private final List<String> names =
+            collectors.stream().map(GarbageCollectorMXBean::getName).toList();
     private final NotificationListener notified = (notification, none) -> onNotified(notification);
     private final List<Consumer<Collected>> listeners = new CopyOnWriteArrayList<>();
     private volatile long usedBytes;
@@ -67,10 +92,31 @@ public final class Heap {
     /** Each collector's count after the last request. */
     private volatile Map<String, Long> measuredUpTo = Map.of();
 
+    /** What the regions wasted when they were last read, and the bytes in use at that time. */
+    private volatile long wasteBytes;
+
+    private volatile long readAtBytes;
+    private volatile boolean unreadable;
+
     private Heap() {}
 
     public static Heap ofThisJvm() {
         return INSTANCE;
+    }
+
+    /** False for an unknown collector, and once the regions of a known one could not be read. */
+    boolean isSupported() {
+        return !unreadable && names.stream().noneMatch(name -> Kind.of(name) == Kind.UNKNOWN);
+    }
+
+    /** Whether the JVM's options keep it from a full collection on request. */
+    boolean ignoresRequests() {
+        List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        Predicate<String> on =
+                flag -> options.lastIndexOf("-XX:+" + flag) > options.lastIndexOf("-XX:-" + flag);
+        return on.test("DisableExplicitGC")
+                || options.contains("-Xdisableexplicitgc")
+                || (names.contains(G1) && on.test("ExplicitGCInvokesConcurrent"));
     }
 
     /** The listener is called after each collection, on a thread of the JVM. It must not block. */
@@ -106,10 +152,36 @@ public final class Heap {
                 GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
         String name = info.getGcName();
         if (isOutdated(name, info.getGcInfo().getId())) return;
-        long bytes = left(info.getGcInfo());
-        boolean partial = YOUNG.matcher(name).matches() || CONCURRENT.matcher(name).matches();
-        Collected collected = noted(new Collected(bytes, !partial));
+        boolean complete = Kind.of(name) == Kind.FULL;
+        long bytes = withWaste(left(info.getGcInfo()), complete);
+        Collected collected = noted(new Collected(bytes, complete));
         for (Consumer<Collected> listener : listeners) listener.accept(collected);
+    }
+
+    /**
+     * G1 counts the unused ends of its regions, except for those that a full collection leaves.
+     * Shenandoah never counts them. They take at most as much as the objects do.
+     */
+    private long withWaste(long bytes, boolean complete) {
+        boolean changed = Math.abs(bytes - readAtBytes) > maxBytes / 20;
+        boolean grows = names.contains(SHENANDOAH) && bytes > maxBytes / 5;
+        boolean matters = grows || wasteBytes > maxBytes / FREED_DIVISOR;
+        if ((complete && names.contains(G1)) || (changed && matters)) {
+            readAtBytes = bytes;
+            regions();
+        }
+        return Math.min(maxBytes, bytes + wasteBytes);
+    }
+
+    private Optional<HeapRegions> regions() {
+        try {
+            HeapRegions regions = HeapRegions.read();
+            wasteBytes = regions.wasteBytes();
+            return Optional.of(regions);
+        } catch (JMException e) {
+            unreadable = true;
+            return Optional.empty();
+        }
     }
 
     /** Notifications arrive late on a busy machine, and an old figure would hide recent growth. */
@@ -122,8 +194,7 @@ public final class Heap {
 
     /** Requests a full collection, and blocks until it has ended. The JVM may do less. */
     Collected collect() {
-        boolean concurrent =
-                collectors.stream().anyMatch(each -> CONCURRENT.matcher(each.getName()).matches());
+        boolean concurrent = names.stream().anyMatch(name -> name.endsWith(" Cycles"));
         long before = fullCollections();
         long bytes = concurrent ? runCycles() : runPause();
         // A JVM also skips a collection while native code holds an array.
@@ -135,7 +206,7 @@ public final class Heap {
                                 Collectors.toMap(
                                         GarbageCollectorMXBean::getName,
                                         GarbageCollectorMXBean::getCollectionCount));
-        return noted(new Collected(bytes, true));
+        return noted(new Collected(concurrent ? bytes : withWaste(bytes, true), true));
     }
 
     private Collected noted(Collected collected) {
@@ -148,14 +219,17 @@ public final class Heap {
     /** Other threads may allocate before this one runs again, so the collector's figure counts. */
     private long runPause() {
         System.gc();
+        return lastFullCollection().map(this::left).orElseGet(Heap::usedNowBytes);
+    }
+
+    private Optional<GcInfo> lastFullCollection() {
         for (GarbageCollectorMXBean each : collectors) {
-            if (YOUNG.matcher(each.getName()).matches()) continue;
+            if (Kind.of(each.getName()) == Kind.YOUNG) continue;
             if (each instanceof com.sun.management.GarbageCollectorMXBean collector) {
-                GcInfo last = collector.getLastGcInfo();
-                if (last != null) return left(last);
+                return Optional.ofNullable(collector.getLastGcInfo());
             }
         }
-        return usedNowBytes();
+        return Optional.empty();
     }
 
     private long left(GcInfo collection) {
@@ -169,31 +243,53 @@ public final class Heap {
         long bytes = maxBytes;
         for (int cycle = 0; cycle < CYCLES_MAX; cycle++) {
             long before = bytes;
-            bytes = Math.min(before, runCycle());
+            bytes = Math.min(before, names.contains(SHENANDOAH) ? runShenandoah() : runZgc());
             if (before - bytes < maxBytes / FREED_DIVISOR) break;
         }
         return bytes;
     }
 
-    /** What is allocated during a cycle survives it, and is mostly garbage. */
-    private static long runCycle() {
-        if (!(ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads)) {
-            System.gc();
-            return usedNowBytes();
+    /** Its cycles leave much garbage in place, so only its marking tells what is live. */
+    private long runShenandoah() {
+        long begunNanos = System.nanoTime();
+        System.gc();
+        long intervalNanos = 2 * (System.nanoTime() - begunNanos) / READS_MAX;
+        long bytes = maxBytes;
+        for (int read = 0; read < READS_MAX; read++) {
+            Optional<HeapRegions> regions = regions();
+            if (regions.isEmpty()) return usedNowBytes();
+            bytes = Math.min(bytes, regions.get().liveBytes());
+            if (regions.get().marked()) break;
+            LockSupport.parkNanos(intervalNanos);
         }
+        return bytes;
+    }
+
+    /** What is allocated during a cycle survives it, and is mostly garbage. */
+    private long runZgc() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long[] ids = threads.getAllThreadIds();
+        long begunNanos = System.nanoTime();
         long[] before = threads.getThreadAllocatedBytes(ids);
         System.gc();
         long[] after = threads.getThreadAllocatedBytes(ids);
-        long bytes = usedNowBytes();
+        double tookMillis = (System.nanoTime() - begunNanos) / 1e6;
+        GcInfo cycle = lastFullCollection().orElse(null);
+        if (cycle == null) return maxBytes;
+        // With generations, a requested cycle first promotes all live objects.
+        MemoryUsage old = cycle.getMemoryUsageAfterGc().get("ZGC Old Generation");
+        if (old != null) return old.getUsed();
+        long allocated = 0;
         // The figure of a thread that has ended is negative.
-        for (int i = 0; i < ids.length; i++) bytes -= Math.max(0, after[i] - before[i]);
-        return Math.max(0, bytes);
+        for (int i = 0; i < ids.length; i++) allocated += Math.max(0, after[i] - before[i]);
+        // The request may also have waited for other cycles, which freed their part.
+        double share = Math.min(1, cycle.getDuration() / tookMillis);
+        return Math.max(0, left(cycle) - (long) (share * allocated));
     }
 
     private long fullCollections() {
         return collectors.stream()
-                .filter(collector -> !YOUNG.matcher(collector.getName()).matches())
+                .filter(collector -> Kind.of(collector.getName()) != Kind.YOUNG)
                 .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                 .sum();
     }

@@ -12,7 +12,7 @@ final class HeapLog {
     private final Logger log;
     private HeapLevel logged = HeapLevel.ROOM;
     private long warnedAtMillis;
-    private boolean ignoredLogged;
+    private boolean unmeasuredLogged;
 
     HeapLog(Logger log) {
         this.log = log;
@@ -49,10 +49,20 @@ final class HeapLog {
         }
     }
 
-    /** The JVM did not carry out a full collection. */
+    /** The collector is not one whose figures the node understands. */
+    void unsupported() {
+        if (unmeasuredLogged) return;
+        unmeasuredLogged = true;
+        log.warn(
+                "this node cannot measure its heap with this JVM's garbage collector, so it may run"
+                        + " out of memory before it is full, or be full of garbage. Use another"
+                        + " collector, such as G1 or ZGC, or set ringfence.heap.full = off");
+    }
+
+    /** The JVM does not carry out a full collection. */
     void ignored() {
-        if (ignoredLogged) return;
-        ignoredLogged = true;
+        if (unmeasuredLogged) return;
+        unmeasuredLogged = true;
         log.warn(
                 "the JVM ignores requests for a full garbage collection, so old garbage counts as"
                     + " used heap, and may make this node full. Remove -XX:+DisableExplicitGC and"

@@ -128,6 +128,7 @@ public final class NodeHeap implements Extension {
     }
 
     synchronized void start() {
+        if (marks.isOn()) warnIfUnmeasured(heap.ignoresRequests());
         heap.subscribe(listener);
         measure.collectedPartly(heap.leftBytes(), nowMillis());
         publish();
@@ -190,9 +191,14 @@ public final class NodeHeap implements Extension {
             HeapLevel before, Heap.Collected result, long tookMillis) {
         collecting = false;
         if (stopped) return;
-        if (!result.complete()) log.ignored();
+        warnIfUnmeasured(!result.complete());
         measure.requested(before, result, tookMillis, nowMillis());
         publish();
+    }
+
+    private void warnIfUnmeasured(boolean ignored) {
+        if (!heap.isSupported()) log.unsupported();
+        else if (ignored) log.ignored();
     }
 
     private long nowMillis() {

@@ -6,14 +6,19 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.TestJvm;
+import io.ringfence.internal.config.Heap.Kind;
 import io.ringfence.protocol.message.HeapLevel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fills and empties a real heap, in a JVM for each collector. */
@@ -32,12 +37,47 @@ class CollectorsTest {
                 .containsSubsequence("the heap is filling up", "this node is full");
     }
 
+    @Tag("ci")
+    @ParameterizedTest
+    @MethodSource("io.ringfence.TestJvm#collectors")
+    void wasteCountsAndGarbageDoesNot(String options) throws IOException {
+        // Otherwise ZGC of JDK 17 never frees a quarter of a page, not even for lack of memory.
+        String pages = options.contains("ZGC") ? " -XX:ZFragmentationLimit=5" : "";
+        assertThat(run(options + pages + " -XX:+ExitOnOutOfMemoryError", Shapes.class))
+                .contains("all shapes fit")
+                .doesNotContain("WARN");
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:+UnlockExperimentalVMOptions -XX:+UseEpsilonGC, cannot measure its heap",
+        "-XX:+UseSerialGC -XX:+DisableExplicitGC, ignores requests",
+        "-XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent, ignores requests"
+    })
+    void aNodeThatCannotMeasureSaysSoAtTheStart(String options, String warning) throws IOException {
+        assertThat(run(options, Empty.class)).containsSubsequence("WARN", warning, "has started");
+    }
+
+    /** The names are from OpenJ9's manual, for the policies gencon and balanced. */
+    @Test
+    void noCollectionOfOpenJ9OrOfAnUnknownCollectorCountsAsFullUnlessItWasRequested() {
+        assertThat(Stream.of("scavenge", "partial gc").map(Kind::of)).containsOnly(Kind.YOUNG);
+        assertThat(Stream.of("global", "global garbage collect").map(Kind::of))
+                .containsOnly(Kind.CONCURRENT);
+        assertThat(Kind.of("GPGC New")).isEqualTo(Kind.UNKNOWN);
+    }
+
+    private static String run(String options, Class<?> program) throws IOException {
+        Process process = TestJvm.of("-Xmx128m -Dtest.log=INFO " + options, program).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assumeThat(output).doesNotContain("not supported", "Unrecognized VM option");
+        return output;
+    }
+
     /** Returns the node's log. */
     private String fillAndEmpty(String options) throws IOException {
-        Process process = TestJvm.of("-Xmx128m -Dtest.log=INFO " + options, getClass()).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-
-        assumeThat(output).doesNotContain("not supported", "Unrecognized VM option");
+        String output = run(options, getClass());
         assertThat(output)
                 .containsSubsequence(
                         "this node is full",
@@ -64,8 +104,7 @@ class CollectorsTest {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        NodeHeap heap = new NodeHeap(ConfigFactory.parseString("ringfence.heap.full = 70%"));
-        heap.start();
+        NodeHeap heap = started();
         List<byte[]> state = new ArrayList<>();
         until(() -> !add(state, heap, 54));
         until(() -> heap.level().isAtLeast(HeapLevel.WARNING));
@@ -82,6 +121,12 @@ class CollectorsTest {
         System.out.println("stopped without a thread, after " + state.size() + " pieces");
     }
 
+    private static NodeHeap started() {
+        NodeHeap heap = new NodeHeap(ConfigFactory.parseString("ringfence.heap.full = 70%"));
+        heap.start();
+        return heap;
+    }
+
     /** False once the state has that share of the heap. The JVM itself takes less than a tenth. */
     private static boolean add(List<byte[]> state, NodeHeap heap, int percent) {
         for (int i = 0; i < 30; i++) state.add(new byte[PIECE_BYTES]);
@@ -95,6 +140,65 @@ class CollectorsTest {
             if (System.nanoTime() - DEADLINE_NANOS > 0) throw new AssertionError("timed out");
             for (int i = 0; i < 40; i++) garbage = new byte[PIECE_BYTES];
             TimeUnit.MILLISECONDS.sleep(3);
+        }
+    }
+
+    /** Starts to measure, and no more. */
+    static final class Empty {
+        private Empty() {}
+
+        public static void main(String[] arguments) {
+            started().stop();
+            System.out.println("it has started");
+        }
+    }
+
+    /** Measures objects of several sizes. A figure that is too low ends the JVM. */
+    static final class Shapes {
+        private static final Heap HEAP = Heap.ofThisJvm();
+        private static final long PERCENT = HEAP.maxBytes() / 100;
+
+        private Shapes() {}
+
+        public static void main(String[] arguments) {
+            started().stop();
+            halfIsLive();
+            // Just over a half and over the whole of Shenandoah's region, a third and a half of
+            // G1's.
+            for (int bytes : new int[] {135_000, 352_000, 530_000}) roomRemainsWhenFull(bytes);
+            System.out.println("all shapes fit");
+        }
+
+        private static void halfIsLive() {
+            List<byte[]> state = new ArrayList<>();
+            fill(state, PIECE_BYTES, 60 * PERCENT);
+            HEAP.collect();
+            // Old garbage lies between the live objects.
+            for (int i = 0; i < state.size(); i += 5) state.set(i, null);
+            for (int i = 0; i < 1_000; i++) garbage = new byte[PIECE_BYTES];
+            long percent = HEAP.collect().leftBytes() / PERCENT;
+            check(percent >= 46 && percent <= 59, percent + " % for " + state.size() + " pieces");
+        }
+
+        /** Grows the state to what should measure 70 %, and then by a tenth. */
+        private static void roomRemainsWhenFull(int bytes) {
+            List<byte[]> state = new ArrayList<>();
+            fill(state, bytes, 15 * PERCENT);
+            long fullBytes = 15 * PERCENT * 70 / (HEAP.collect().leftBytes() / PERCENT);
+            fill(state, bytes, fullBytes + fullBytes / 10);
+            long percent = HEAP.collect().leftBytes() / PERCENT;
+            check(
+                    percent >= 50,
+                    percent + " % for " + state.size() + " objects of " + bytes + " bytes");
+        }
+
+        private static void fill(List<byte[]> state, int bytes, long totalBytes) {
+            while ((long) state.size() * bytes < totalBytes) state.add(new byte[bytes]);
+        }
+
+        private static void check(boolean right, String figure) {
+            if (!right) throw new AssertionError(figure);
+            System.out.println(figure);
         }
     }
 }
