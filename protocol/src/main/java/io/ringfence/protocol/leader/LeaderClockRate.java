@@ -9,7 +9,7 @@ import java.util.SortedMap;
 
 /** Keeps the replicated clock at the rate of a majority of the monotonic clocks (ADR 0057). */
 final class LeaderClockRate {
-    /** A clock that gains more than an eighth of the elapsed time has not run, but jumped. */
+    /** Two clocks that run differ in rate by less than an eighth. */
     private static final int GAIN_DIVISOR = 8;
 
     private final SafetyRules rules;
@@ -18,7 +18,6 @@ final class LeaderClockRate {
         this.rules = rules;
     }
 
-    /** Call before the acknowledgement's wall clock is recorded. */
     void onAppended(LeaderStep step, Response.Appended m) {
         ReplicaId from = m.from().replica();
         long readMillis = m.clock().map(ClockReading::nowMillis).orElse(0L);
@@ -37,18 +36,13 @@ final class LeaderClockRate {
         ClockRates.Rate last = r.rates().others().get(from);
         if (last != null && last.stream().equals(m.stream())) {
             long shift = last.shiftTo(next);
-            next = last.narrowedBy(next, shift > gainMillisMax(step, from) ? 0 : shift);
+            // A leader that was suspended may have granted leases since, so a jump must be a step.
+            boolean jumped = shift > step.settings().heartbeatMillis() / GAIN_DIVISOR;
+            next = last.narrowedBy(next, jumped ? 0 : shift);
         }
         if (next.equals(last)) return;
         step.become(r.with(r.rates().with(from, next)));
         follow(step);
-    }
-
-    /** A suspended leader may have granted leases since it resumed, so that jump must be a step. */
-    private static long gainMillisMax(LeaderStep step, ReplicaId from) {
-        WallClocks.Reading last = step.state().wallClocks().readings().get(from);
-        long silentMillis = last == null ? 0 : step.now() - last.atMillis();
-        return Math.max(silentMillis, step.settings().heartbeatMillis()) / GAIN_DIVISOR;
     }
 
     /** Adjusts the replicated clock by the greatest gain that a quorum has reached. */

@@ -79,7 +79,9 @@ final class TimeLedger {
     /** How much faster than real time the replicated clock may run, including its slewing. */
     private long driftPerMille = 1;
 
-    /** By how much steady time may jump to follow a majority; 0 while all rates were right. */
+    /**
+     * The jump of steady time that may follow a majority; 0 while all monotonic clocks were right.
+     */
     private long correctionMillis;
 
     TimeLedger(SimCluster world) {
@@ -91,7 +93,9 @@ final class TimeLedger {
         everAheadMillis.merge(n.id, n.host.wallMillis - world.realMillis(), Math::max);
         for (SimNode each : world.nodes().values()) {
             driftPerMille = Math.max(driftPerMille, each.host.driftPerMille + 1L);
-            if (each.host.driftPerMille != 0) correctionMillis = CORRECTION_MILLIS_MAX;
+            if (each.host.driftPerMille != 0 || each.host.suspendedUntilMillis > 0) {
+                correctionMillis = CORRECTION_MILLIS_MAX;
+            }
         }
     }
 
@@ -190,7 +194,8 @@ final class TimeLedger {
 
     private void checkDate(Stamped e) {
         long drift = (e.realMillis() - SimCluster.START_MILLIS) * driftPerMille / 1_000;
-        long latest = e.realMillis() + majorityAheadMillis + drift + ROUNDING_MILLIS;
+        long latest =
+                e.realMillis() + majorityAheadMillis + drift + ROUNDING_MILLIS + correctionMillis;
         Ledger.check(
                 e.stampMillis() <= latest,
                 "a stamp is never early",

@@ -180,8 +180,6 @@ final class EffectsFixture {
                         .opened(asVoter(R1), "1/1", others)
                         .opened(asVoter(R2), "1/1", others)
                         .opened(asVoter(R3), "1/1", r3);
-        // The replicated clock is not behind the wall clock, so it does not jump.
-        leader.wallJumps(-1_000_000);
         commit();
         leader.on(new MachineMessage.StateTaken(id("5/4"), state)).after(1);
         commit();

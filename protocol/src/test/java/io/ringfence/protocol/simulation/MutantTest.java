@@ -105,7 +105,7 @@ class MutantTest {
             draws.with("read leases", true).with("restart of the others", true);
             draws.with("one voter", false);
         }
-        if (mutant == Mutant.RATE_BY_THE_LEADER) draws.with("wrong rates", true);
+        draws.with("wrong rates", mutant == Mutant.RATE_BY_THE_LEADER);
         if (mutant == Mutant.HELD_AGAIN) draws.with("holds", true);
         if (mutant == Mutant.ERRORS_UNLIMITED) {
             draws.with("effects", true).with("data format of steps", true);
