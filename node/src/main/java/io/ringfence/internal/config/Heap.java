@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.management.JMException;
+import javax.management.JMRuntimeException;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
@@ -160,7 +161,7 @@ public final class Heap {
 
     /**
      * G1 counts the unused ends of its regions, except for those that a full collection leaves.
-     * Shenandoah never counts them. They take at most as much as the objects do.
+     * Shenandoah never counts them. Reading them after each collection would cost too much.
      */
     private long withWaste(long bytes, boolean complete) {
         boolean changed = Math.abs(bytes - readAtBytes) > maxBytes / 20;
@@ -178,7 +179,7 @@ public final class Heap {
             HeapRegions regions = HeapRegions.read();
             wasteBytes = regions.wasteBytes();
             return Optional.of(regions);
-        } catch (JMException e) {
+        } catch (JMException | JMRuntimeException e) {
             unreadable = true;
             return Optional.empty();
         }

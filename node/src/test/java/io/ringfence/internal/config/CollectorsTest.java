@@ -9,6 +9,7 @@ import io.ringfence.TestJvm;
 import io.ringfence.internal.config.Heap.Kind;
 import io.ringfence.protocol.message.HeapLevel;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,8 @@ class CollectorsTest {
     }
 
     private static String run(String options, Class<?> program) throws IOException {
-        Process process = TestJvm.of("-Xmx128m -Dtest.log=INFO " + options, program).start();
+        Process process =
+                TestJvm.of("-Xmx128m -Dtest.log=INFO " + options, program, options).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assumeThat(output).doesNotContain("not supported", "Unrecognized VM option");
         return output;
@@ -153,43 +155,62 @@ class CollectorsTest {
         }
     }
 
-    /** Measures objects of several sizes. A figure that is too low ends the JVM. */
+    /** Measures objects of several sizes, in percent of the heap. */
     static final class Shapes {
         private static final Heap HEAP = Heap.ofThisJvm();
         private static final long PERCENT = HEAP.maxBytes() / 100;
+        private static final long EMPTY = empty();
 
         private Shapes() {}
 
+        /**
+         * @param arguments the JVM's options
+         */
         public static void main(String[] arguments) {
-            started().stop();
-            halfIsLive();
-            // Just over a half and over the whole of Shenandoah's region, a third and a half of
-            // G1's.
-            for (int bytes : new int[] {135_000, 352_000, 530_000}) roomRemainsWhenFull(bytes);
+            long live = amongGarbage();
+            // ZGC counts whole pages, each a sixtieth of this heap.
+            check(
+                    live >= 48 && live <= (arguments[0].contains("ZGC") ? 68 : 62),
+                    live + " % for 53 %");
+            // Just over half of a region: of Shenandoah's, and of G1's.
+            fillUpToTheMark(135_000);
+            fillUpToTheMark(530_000);
+            // Two of these fit into a region of G1, and one takes two regions of Shenandoah.
+            long taken = fillUpToTheMark(352_000);
+            check(
+                    taken >= 19 || !arguments[0].matches(".*(G1|Shenandoah).*"),
+                    taken + " % for 15 %");
             System.out.println("all shapes fit");
         }
 
-        private static void halfIsLive() {
-            List<byte[]> state = new ArrayList<>();
-            fill(state, PIECE_BYTES, 60 * PERCENT);
+        /** The first measurement loads classes, which stay in the heap. */
+        private static long empty() {
+            started().stop();
             HEAP.collect();
-            // Old garbage lies between the live objects.
-            for (int i = 0; i < state.size(); i += 5) state.set(i, null);
-            for (int i = 0; i < 1_000; i++) garbage = new byte[PIECE_BYTES];
-            long percent = HEAP.collect().leftBytes() / PERCENT;
-            check(percent >= 46 && percent <= 59, percent + " % for " + state.size() + " pieces");
+            return HEAP.collect().leftBytes() / PERCENT;
         }
 
-        /** Grows the state to what should measure 70 %, and then by a tenth. */
-        private static void roomRemainsWhenFull(int bytes) {
+        private static long amongGarbage() {
+            List<byte[]> state = new ArrayList<>();
+            fill(state, PIECE_BYTES, 66 * PERCENT);
+            HEAP.collect();
+            for (int i = 0; i < state.size(); i += 5) state.set(i, null);
+            return measured(state);
+        }
+
+        /** Returns what 15 % of such objects take. A figure that is far too low ends the JVM. */
+        private static long fillUpToTheMark(int bytes) {
             List<byte[]> state = new ArrayList<>();
             fill(state, bytes, 15 * PERCENT);
-            long fullBytes = 15 * PERCENT * 70 / (HEAP.collect().leftBytes() / PERCENT);
-            fill(state, bytes, fullBytes + fullBytes / 10);
-            long percent = HEAP.collect().leftBytes() / PERCENT;
-            check(
-                    percent >= 50,
-                    percent + " % for " + state.size() + " objects of " + bytes + " bytes");
+            long taken = measured(state);
+            fill(state, bytes, 15 * PERCENT * (70 - EMPTY) / taken);
+            return taken;
+        }
+
+        private static long measured(List<byte[]> state) {
+            long percent = HEAP.collect().leftBytes() / PERCENT - EMPTY;
+            Reference.reachabilityFence(state);
+            return percent;
         }
 
         private static void fill(List<byte[]> state, int bytes, long totalBytes) {
