@@ -180,6 +180,7 @@ class CollectorsTest {
             check(
                     taken >= 19 || !arguments[0].matches(".*(G1|Shenandoah).*"),
                     taken + " % for 15 %");
+            if (arguments[0].contains("ZGC")) whileCyclesFollowOneAnother();
             System.out.println("all shapes fit");
         }
 
@@ -205,6 +206,25 @@ class CollectorsTest {
             long taken = measured(state);
             fill(state, bytes, 15 * PERCENT * (70 - EMPTY) / taken);
             return taken;
+        }
+
+        /**
+         * What is allocated during other cycles must not be taken off the requested one's figure.
+         */
+        private static void whileCyclesFollowOneAnother() {
+            List<byte[]> state = new ArrayList<>();
+            fill(state, PIECE_BYTES, 60 * PERCENT);
+            Thread allocating =
+                    new Thread(
+                            () ->
+                                    Stream.generate(() -> new byte[1_000])
+                                            .forEach(bytes -> garbage = bytes));
+            allocating.setDaemon(true);
+            allocating.start();
+            HEAP.collect();
+            long highest = 0;
+            for (int i = 0; i < 3; i++) highest = Math.max(highest, measured(state));
+            check(highest >= 48, highest + " % for 60 %");
         }
 
         private static long measured(List<byte[]> state) {
