@@ -99,12 +99,9 @@ final class NodeName {
     /** Waits for the name at which the node listens. If it stays unknown, Akka fails to start. */
     void awaitAddress(Config settings, ShutdownSequence shutdown) throws InterruptedException {
         String name = listening(settings);
+        if (resolve(name).isPresent()) return;
+        LOG.warn("cannot listen at {} yet: unknown host; trying for {} s", name, RESOLVE_SECONDS);
         for (int i = 0; i < RESOLVE_SECONDS && resolve(name).isEmpty(); i++) {
-            if (i == 0)
-                LOG.warn(
-                        "cannot listen at {} yet: unknown host; trying for {} s",
-                        name,
-                        RESOLVE_SECONDS);
             shutdown.pause(Duration.ofSeconds(1));
         }
     }

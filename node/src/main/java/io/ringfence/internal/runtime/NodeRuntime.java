@@ -100,8 +100,7 @@ public final class NodeRuntime {
             if (current.joinFailed() && !place.isSeed() && !place.seeds().isEmpty()) {
                 LOG.warn(
                         "no cluster responds at {}, and this node, {}, is none of these seeds."
-                            + " Check that they run, and that each resolves to the host and port of"
-                            + " its node",
+                                + " Check that they run, and their hosts and ports",
                         place.seeds(),
                         place.own());
             }
