@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -43,12 +44,12 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource databas
 
     /** Throws {@link StartupException} if it is unclear which manager that outbox bean needs. */
     static SpringTransactions of(ListableBeanFactory beans, String outbox, DataSource given) {
-        JdbcTransactionManager own = new JdbcTransactionManager(given);
+        DataSourceTransactionManager own = new DataSourceTransactionManager(given);
         // Each manager replaces a TransactionAwareDataSourceProxy by its target.
         DataSource database = own.getDataSource();
         List<SpringTransactions> all = all(beans);
         List<SpringTransactions> same = all.stream().filter(m -> m.database == database).toList();
-        List<SpringTransactions> orms = same.stream().filter(m -> m.orm).toList();
+        if (same.stream().anyMatch(m -> m.orm)) return ofOrm(beans, outbox, same);
         if (same.isEmpty() && all.stream().anyMatch(m -> m.orm && m.isRelatedTo(database))) {
             throw new StartupException(
                     "the outbox bean "
@@ -58,11 +59,19 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource databas
                             + " use JPA, you can instead define a JdbcTransactionManager for its"
                             + " DataSource");
         }
-        if (same.isEmpty()) return new SpringTransactions(own, database, false);
-        if (orms.isEmpty()) return same.get(0);
+        if (!same.isEmpty()) {
+            if (same.get(0).manager.getClass() != JdbcTransactionManager.class) return same.get(0);
+            // When a commit loses its connection, that class throws only the rollback's failure.
+            BeanUtils.copyProperties(same.get(0).manager, own);
+        }
+        return new SpringTransactions(own, database, false);
+    }
+
+    private static SpringTransactions ofOrm(
+            ListableBeanFactory beans, String outbox, List<SpringTransactions> same) {
         Object primary = beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
         List<SpringTransactions> best = same.stream().filter(m -> m.manager == primary).toList();
-        if (best.isEmpty()) best = orms;
+        if (best.isEmpty()) best = same.stream().filter(m -> m.orm).toList();
         if (best.size() == 1 && best.get(0).orm) return best.get(0);
         throw new StartupException(
                 "several transaction managers have the DataSource of the outbox bean "

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -107,7 +108,7 @@ class SpringTransactionsTest {
     void anotherDatabaseGetsAManagerOfItsOwn() {
         define("jpa", new Orm(new DriverManagerDataSource()));
 
-        assertThat(chosen(pool)).isInstanceOf(JdbcTransactionManager.class);
+        assertThat(chosen(pool)).isInstanceOf(DataSourceTransactionManager.class);
     }
 
     @Test
@@ -119,8 +120,10 @@ class SpringTransactionsTest {
             assertRefused(pool, "Pass the DataSource of JPA");
         }
 
-        PlatformTransactionManager jdbc = define("jdbc", new JdbcTransactionManager(pool));
-        assertThat(chosen(pool)).isSameAs(jdbc);
+        JdbcTransactionManager jdbc = new JdbcTransactionManager(pool);
+        jdbc.setDefaultTimeout(7);
+        define("jdbc", jdbc);
+        assertThat(chosen(pool)).hasFieldOrPropertyWithValue("defaultTimeout", 7);
     }
 
     @Test

@@ -60,6 +60,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -345,16 +346,27 @@ class StarterTest {
                 .hasMessageContaining("terminating connection");
     }
 
+    /** The commit evaluates the query of a cursor that outlives it. */
+    @Test
+    void aConnectionThatIsLostInTheCommitIsReportedWithItsCause() {
+        String end =
+                "DECLARE c CURSOR WITH HOLD FOR SELECT pg_terminate_backend(pg_backend_pid()),"
+                    + " pg_sleep(60)";
+
+        assertThatThrownBy(() -> write(jdbc.getDataSource(), (sql, next) -> jdbc.execute(end)))
+                .rootCause()
+                .hasMessageContaining("terminating connection");
+    }
+
     @SuppressWarnings("unchecked") // the handler of a jdbc outbox
     private static void write(DataSource database, Outbox.SqlHandler<String> handler)
             throws SQLException {
         Outbox<String, Void> outbox = Outbox.jdbc("direct", database, handler);
+        DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+        beans.registerSingleton("transactionManager", new JdbcTransactionManager(database));
         String group = UUID.randomUUID().toString();
         ((PositionedTarget<Published<String>>) ((Outbox.Batches<String, Void>) outbox).handler())
-                .in(
-                        given ->
-                                SpringTransactions.of(
-                                        new DefaultListableBeanFactory(), "direct", given))
+                .in(given -> SpringTransactions.of(beans, "direct", given))
                 .write(
                         new PositionedTarget.Attempt(
                                 group,
