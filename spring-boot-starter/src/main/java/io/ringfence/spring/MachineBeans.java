@@ -65,9 +65,9 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
     void defineClients() {
         for (String name : names()) {
             Class<?> type = isPartitioned(name) ? HostedPartitions.class : HostedGroup.class;
+            String bean = name + "Group";
             // A test may define the client itself.
-            if (beans.containsLocalBean(name + "Group") && beans.isTypeMatch(name + "Group", type))
-                continue;
+            if (beans.containsLocalBean(bean) && beans.isTypeMatch(bean, type)) continue;
             RootBeanDefinition client = new RootBeanDefinition(type);
             client.setAttribute(AotFilter.class.getName(), true);
             client.setTargetType(clientType(type, typeOf(name)));
@@ -77,7 +77,7 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
                             isPartitioned(name)
                                     ? hosted(name).partitions().orElseThrow()
                                     : hosted(name));
-            ((BeanDefinitionRegistry) beans).registerBeanDefinition(name + "Group", client);
+            ((BeanDefinitionRegistry) beans).registerBeanDefinition(bean, client);
         }
     }
 
