@@ -55,8 +55,8 @@ final class HeapLog {
         unmeasuredLogged = true;
         log.warn(
                 "this node cannot measure its heap with this JVM's garbage collector, so it may run"
-                        + " out of memory before it is full, or be full of garbage. Use another"
-                        + " collector, such as G1 or ZGC, or set ringfence.heap.full = off");
+                    + " out of memory before it is full, or garbage may make it full. Use another"
+                    + " collector, such as G1 or ZGC, or set ringfence.heap.full = off");
     }
 
     /** The JVM does not carry out a full collection. */

@@ -55,15 +55,12 @@ record HeapRegions(long wasteBytes, long liveBytes, boolean marked) {
                 waste, marked > occupied / 50 ? live : occupied, unmarked <= occupied / 50);
     }
 
-    /**
-     * Objects above TAMS are newer than the marking. Up to UWM, the collector has moved them here.
-     */
+    /** Objects above TAMS are newer than the marking. Those up to UWM were moved here. */
     private static long liveBytes(Matcher row, long found) {
         long older = offset(row, "tams");
         long kept = row.group("old") == null ? Math.min(found, older) : found;
         if (found == 0) kept = Math.max(older, offset(row, "uwm"));
-        // Large objects are "shared". Garbage may fill the gap beside them, but no more of them
-        // can.
+        // Large objects are "shared". The gap beside them is waste, also while garbage fills it.
         long size = offset(row, "end");
         long filled = bytes(row, "shared") > size / 2 ? bytes(row, "shared") : offset(row, "top");
         return kept == 0 ? 0 : Math.min(size, kept + size - filled);
