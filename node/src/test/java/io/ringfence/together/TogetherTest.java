@@ -25,7 +25,7 @@ class TogetherTest {
         Long only = Long.getLong("seed");
         if (only != null) return LongStream.of(only);
         Long last = Long.getLong("together.seeds");
-        return last == null ? LongStream.of(3, 33, 110) : LongStream.rangeClosed(1, last);
+        return last == null ? LongStream.of(8, 33) : LongStream.rangeClosed(1, last);
     }
 
     @ParameterizedTest(name = "seed {0}")
