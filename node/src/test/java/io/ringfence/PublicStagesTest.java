@@ -5,6 +5,7 @@ import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.coordination.lease.javadsl.LeaseProvider;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -240,14 +241,13 @@ class PublicStagesTest {
                         .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                         .flatMap(type -> type.getMethods().stream())
                         .filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC))
+                        .filter(method -> isStage(method.getRawReturnType()))
                         .map(JavaMethod::reflect)
-                        .filter(
-                                method ->
-                                        CompletionStage.class.isAssignableFrom(
-                                                        method.getReturnType())
-                                                || Future.class.isAssignableFrom(
-                                                        method.getReturnType()))
                         .sorted(Comparator.comparing(Method::toString));
+    }
+
+    private static boolean isStage(JavaClass type) {
+        return type.isAssignableTo(CompletionStage.class) || type.isAssignableTo(Future.class);
     }
 
     /** Last, because it leaves requests behind. A new type or parameter fails until it is added. */
@@ -261,10 +261,11 @@ class PublicStagesTest {
             for (var interference : INTERFERENCES) interference.accept(call(method, receiver));
             others.add(call(method, receiver));
         }
-        assertThat(others)
-                .as("add a receiver for this method")
-                .isNotEmpty()
-                .allSatisfy(other -> assertThat(other).succeedsWithin(TIMEOUT).isNotNull());
+        assertThat(others).as("add a receiver for this method").isNotEmpty();
+        for (CompletableFuture<?> other : others) {
+            if (method.getName().equals("whenEnded")) assertThat(other).isNotDone();
+            else assertThat(other).succeedsWithin(TIMEOUT).isNotNull();
+        }
     }
 
     private static List<?> receivers(Method method) {

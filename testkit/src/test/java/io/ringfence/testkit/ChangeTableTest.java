@@ -62,7 +62,8 @@ class ChangeTableTest {
 
     /** Returns what the check prints about the release. */
     private String check(String release, Row row, Action action) {
-        var shop = releases.shop(release + "_" + row.field());
+        String name = release + "_" + row.field();
+        var shop = row.place() == Place.MESSAGE ? releases.keyed(name) : releases.shop(name);
         return Printed.about(
                 "this release",
                 MachineCheck.of(() -> shop)
