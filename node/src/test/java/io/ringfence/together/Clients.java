@@ -134,8 +134,9 @@ final class Clients {
                 assertThat(visits.getOrDefault(name, 0))
                         .as("the visits of %s on %s, after %s", name, scenario.route(job), outcome)
                         .isEqualTo(reached ? 1 : 0);
-                if (dropped.contains(name))
+                if (dropped.contains(name)) {
                     reached = visits.containsKey(Jobs.nameOf(job, stop + 1));
+                }
             }
         }
     }

@@ -219,8 +219,9 @@ final class LeaderCommands {
         }
         DecidingState<?> state = deciding(r).orElseThrow();
         Acknowledgement stored = m.acknowledgement();
-        if (rules.shortensErrors())
+        if (rules.shortensErrors()) {
             stored = state.machine().limits().fitted(state.effects(), stored);
+        }
         Acknowledged result =
                 state.acknowledge(nextId(step), stamp, stored, m.command(), r.log().version());
         if (result instanceof Acknowledged.Accepted accepted) {
