@@ -68,15 +68,15 @@ class PublicStagesTest {
     private static final int WINDOW = 16;
     private static final Pattern NOT_API =
             Pattern.compile(".*io/ringfence/(.*/)?(internal|protocol|persistence)/.*");
-    private static final RuntimeException FORGED = new IllegalStateException("forged");
+    private static final String FORGED = "forged";
     private static final List<Consumer<CompletableFuture<?>>> INTERFERENCES =
             List.of(
                     stage -> stage.cancel(true),
                     stage -> stage.orTimeout(0, TimeUnit.NANOSECONDS),
                     stage -> stage.complete(null),
-                    stage -> stage.completeExceptionally(FORGED),
+                    stage -> stage.completeExceptionally(new IllegalStateException(FORGED)),
                     stage -> stage.obtrudeValue(null),
-                    stage -> stage.obtrudeException(FORGED));
+                    stage -> stage.obtrudeException(new IllegalStateException(FORGED)));
 
     private static final Ledger LEDGER = new Ledger();
     private static final Group<?, String, Long> TALLY =

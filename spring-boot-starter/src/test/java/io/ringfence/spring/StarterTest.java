@@ -351,7 +351,7 @@ class StarterTest {
     void aConnectionThatIsLostInTheCommitIsReportedWithItsCause() {
         String end =
                 "DECLARE c CURSOR WITH HOLD FOR SELECT pg_terminate_backend(pg_backend_pid()),"
-                    + " pg_sleep(60)";
+                        + " pg_sleep(60)";
 
         assertThatThrownBy(() -> write(jdbc.getDataSource(), (sql, next) -> jdbc.execute(end)))
                 .rootCause()

@@ -292,7 +292,7 @@ class SpringExampleIT {
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
         String command =
                 "java -Dspring.context.exit=onRefresh '-Djava.io.tmpdir=%s' -jar"
-                    + " ../target/jobs-1.jar --spring.config.import=file:../three.yml";
+                        + " ../target/jobs-1.jar --spring.config.import=file:../three.yml";
 
         Terminal.run(command.formatted(temporary), directory, "training")
                 .succeeds(TestCluster.FORMING);

@@ -228,9 +228,11 @@ class CollectorsTest {
         }
 
         private static long measured(List<byte[]> state) {
-            long percent = HEAP.collect().leftBytes() / PERCENT - EMPTY;
-            Reference.reachabilityFence(state);
-            return percent;
+            try {
+                return HEAP.collect().leftBytes() / PERCENT - EMPTY;
+            } finally {
+                Reference.reachabilityFence(state);
+            }
         }
 
         private static void fill(List<byte[]> state, int bytes, long totalBytes) {
