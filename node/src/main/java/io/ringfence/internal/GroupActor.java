@@ -43,7 +43,7 @@ import io.ringfence.internal.message.GroupActorMessage.ReadOnlyReplicaIsVoter;
 import io.ringfence.internal.message.GroupActorMessage.RecoveryFailed;
 import io.ringfence.internal.message.GroupActorMessage.Refs;
 import io.ringfence.internal.message.GroupActorMessage.Removed;
-import io.ringfence.internal.message.LeadershipTransferMessage;
+import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.ReaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -133,7 +133,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         ActorRef<StatusMessage> status =
                 context.spawn(
                         StatusActor.create(shared, replica), GroupNodes.STATUS, sameDispatcher);
-        ActorRef<LeadershipTransferMessage> leadership =
+        ActorRef<LeaderManagerMessage> leadership =
                 context.spawn(
                         LeaderManagerActor.create(shared, replica, context.getSelf()),
                         GroupNodes.SUCCESSION,
@@ -232,7 +232,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     /** Spares the local actors the wait for a leader on the lost node to time out. */
     private Behavior<GroupActorMessage> onMemberLost(MemberLost m) {
         RingfenceConfig.replicaOf(m.member().getRoles())
-                .map(LeadershipTransferMessage.NodeLost::new)
+                .map(LeaderManagerMessage.NodeLost::new)
                 .ifPresent(refs.leadership()::tell);
         if (m.exited()) {
             String address = m.member().address().toString();
@@ -249,7 +249,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
 
     private Behavior<GroupActorMessage> onLeaderHeard(LeaderDiscovered m) {
         refs.leadership()
-                .tell(new LeadershipTransferMessage.LeaderDiscovered(m.id(), m.term(), m.leader()));
+                .tell(new LeaderManagerMessage.LeaderDiscovered(m.id(), m.term(), m.leader()));
         // The node has finished starting, and the first failover may come at any time.
         LeaderWarmup.startOnce(getContext(), shared);
         return this;
@@ -257,7 +257,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
 
     private Behavior<GroupActorMessage> onMemberArrived(MemberArrived m) {
         Optional<ReplicaId> replica = RingfenceConfig.replicaOf(m.member().getRoles());
-        if (replica.isPresent()) refs.leadership().tell(new LeadershipTransferMessage.NodeJoined());
+        if (replica.isPresent()) refs.leadership().tell(new LeaderManagerMessage.NodeJoined());
         if (m.member().hasRole(RingfenceConfig.TRANSACTS)) {
             replica.ifPresent(shared.published().laterCommands()::markSupportedBy);
         }
@@ -335,7 +335,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
 
     private void leave(boolean last) {
         CompletableFuture<Done> done = new CompletableFuture<>();
-        refs.leadership().tell(new LeadershipTransferMessage.Leave(last, done));
+        refs.leadership().tell(new LeaderManagerMessage.Leave(last, done));
         getContext().pipeToSelf(done, (moved, failure) -> new LeaderMoved(last));
     }
 

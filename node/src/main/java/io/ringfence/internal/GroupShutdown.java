@@ -6,7 +6,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.message.LeadershipTransferMessage;
+import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.WatchersMessage;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class GroupShutdown {
     }
 
     /** Transfers leadership first. If that fails, the leader stops when the node exits. */
-    void transferLeadership(ActorRef<LeadershipTransferMessage> leadership) {
+    void transferLeadership(ActorRef<LeaderManagerMessage> leadership) {
         add(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leader", () -> handOver(leadership));
         add(CoordinatedShutdown.PhaseClusterExiting(), "leader", () -> leave(leadership, true));
     }
@@ -66,7 +66,7 @@ final class GroupShutdown {
      * A leaving member causes work on all other nodes. So this waits until the successor is
      * elected, and has responded to the requests that were waiting for it.
      */
-    private CompletionStage<Done> handOver(ActorRef<LeadershipTransferMessage> leadership) {
+    private CompletionStage<Done> handOver(ActorRef<LeaderManagerMessage> leadership) {
         boolean leads = shared.published().fence().isPresent();
         CompletionStage<Done> left = leave(leadership, false);
         if (!leads) return left;
@@ -76,9 +76,9 @@ final class GroupShutdown {
     }
 
     private static CompletionStage<Done> leave(
-            ActorRef<LeadershipTransferMessage> leadership, boolean last) {
+            ActorRef<LeaderManagerMessage> leadership, boolean last) {
         CompletableFuture<Done> done = new CompletableFuture<>();
-        leadership.tell(new LeadershipTransferMessage.Leave(last, done));
+        leadership.tell(new LeaderManagerMessage.Leave(last, done));
         return done;
     }
 

@@ -34,7 +34,7 @@ import io.ringfence.internal.delivery.DeliverySettings;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.internal.message.GroupActorMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage;
+import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.StatusMessage;
@@ -276,17 +276,17 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         }
         Duration limit = Deadline.bounded(within);
         // This node may be leaving, in which case the transfer continues without it.
-        return this.<LeadershipTransferMessage, LeadershipTransferMessage.Transferred>ask(
+        return this.<LeaderManagerMessage, LeaderManagerMessage.Transferred>ask(
                         refs.leadership(),
                         replyTo ->
-                                new LeadershipTransferMessage.Transfer(
+                                new LeaderManagerMessage.Transfer(
                                         replica, limit.toMillis(), replyTo),
                         limit.plus(shared.settings().statusTimeout()))
                 .handle(LocalGroupHandle::transferred);
     }
 
     private static Outcome<EntryId> transferred(
-            LeadershipTransferMessage.Transferred response, Throwable failure) {
+            LeaderManagerMessage.Transferred response, Throwable failure) {
         return failure == null
                 ? Requester.entry(response.outcome())
                 : new Outcome.Unknown<>("no answer: " + failure.getCause().getMessage());

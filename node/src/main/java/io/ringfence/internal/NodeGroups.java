@@ -28,6 +28,7 @@ import io.ringfence.internal.config.MemoryBudget.SizeSetting;
 import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.DataOwnership;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.context.GroupTypes;
@@ -37,7 +38,6 @@ import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.ReleaseGauges;
 import io.ringfence.internal.context.StateGauges;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.leader.BalanceActor;
 import io.ringfence.internal.membership.ForcedDisconnect;
@@ -332,8 +332,8 @@ public final class NodeGroups {
         // A partition follows its group.
         if (peers.isEmpty()) ReleaseGauges.register(meters, published, types.program(false));
         GroupMetrics metrics = GroupMetrics.of(meters, roster.group());
-        Timers timers = reachability.timers().withWallAhead(settings.clockOffset());
-        LongSupplier timeMillis = () -> published.timeMillis(timers.moment());
+        GroupClock clock = reachability.clock().withWallAhead(settings.clockOffset());
+        LongSupplier timeMillis = () -> published.timeMillis(clock.moment());
         LeaderDecisions decisions =
                 LeaderDecisions.of(
                         roster.group(),
@@ -343,7 +343,7 @@ public final class NodeGroups {
                         system.settings().config().getBoolean("ringfence.inspector"),
                         types);
         return new GroupContext(
-                roster, settings, timers, published, metrics, decisions, budget, false, peers);
+                roster, settings, clock, published, metrics, decisions, budget, false, peers);
     }
 
     /** Only event-sourced groups have timers and outboxes, and metrics for them. */

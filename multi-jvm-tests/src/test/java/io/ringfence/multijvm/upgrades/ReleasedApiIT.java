@@ -45,6 +45,9 @@ class ReleasedApiIT {
 
     @Test
     void theReleasedApiIsSourceAndBinaryCompatible() throws IOException {
+        assertThat(jars(released().root()))
+                .as("the release's jars; if one is missing, delete %s", released().root())
+                .anyMatch(jar -> jar.toString().contains("ringfence-spring-boot-starter"));
         assertThat(incompatibilities(released().root(), TODAY)).isEmpty();
     }
 
@@ -62,6 +65,10 @@ class ReleasedApiIT {
         options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
         options.setOldClassPath(List.of(new ReleasedBuild(before).jar().toString()));
         options.setNewClassPath(List.of(new ReleasedBuild(after).jar().toString()));
+        // The application supplies Spring, so the jar of a node does not contain it.
+        options.getIgnoreMissingClasses()
+                .setIgnoreMissingClassRegularExpression(
+                        List.of(Pattern.compile("org\\.springframework\\..*")));
         options.getFilters().getExcludes().add((ClassFilter) ReleasedApiIT::isInternal);
         List<JApiClass> broken =
                 new JarArchiveComparator(options).compare(jars(before), jars(after));
@@ -76,7 +83,7 @@ class ReleasedApiIT {
 
     /** The jars of the published modules of a checkout. */
     private static List<JApiCmpArchive> jars(Path checkout) throws IOException {
-        String name = "ringfence-[a-z]+-[0-9.]+(-SNAPSHOT)?\\.jar";
+        String name = "ringfence-[a-z-]+-[0-9.]+(-SNAPSHOT)?\\.jar";
         try (Stream<Path> files =
                 Files.find(
                         checkout,

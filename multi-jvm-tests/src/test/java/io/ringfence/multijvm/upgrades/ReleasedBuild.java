@@ -62,6 +62,8 @@ public record ReleasedBuild(Path root) {
         Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*", ""));
         // The module that makes the jar of a node, and the one that it does not depend on.
         String module = Files.exists(directory.resolve("app")) ? "app,testkit" : "node";
+        // Only the comparison of the API needs the starter.
+        if (commit.equals(COMMIT)) module += ",spring-boot-starter";
         // What it needs the build of these tests has fetched already, or else Maven does.
         String maven =
                 "%s/bin/mvn -B -ntp package -pl %s -am -Dmaven.test.skip -Dmaven.repo.local='%s'"

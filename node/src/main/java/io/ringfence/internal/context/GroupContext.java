@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 public record GroupContext(
         Roster roster,
         Settings settings,
-        Timers timers,
+        GroupClock clock,
         PublishedState published,
         GroupMetrics metrics,
         LeaderDecisions decisions,
@@ -37,14 +37,14 @@ public record GroupContext(
     public GroupContext(
             Roster roster,
             Settings settings,
-            Timers timers,
+            GroupClock clock,
             PublishedState published,
             GroupMetrics metrics,
             LeaderDecisions decisions) {
         this(
                 roster,
                 settings,
-                timers,
+                clock,
                 published,
                 metrics,
                 decisions,
@@ -58,7 +58,7 @@ public record GroupContext(
         return new GroupContext(
                 Roster.of("warm-up", settings.replica().name()),
                 settings,
-                Timers.system(),
+                GroupClock.system(),
                 new PublishedState(),
                 GroupMetrics.none(),
                 LeaderDecisions.none(),
@@ -96,7 +96,7 @@ public record GroupContext(
     public void recordResponse(Response response, boolean sent) {
         long timeoutMillis = settings.leader().electionTimeoutMillis();
         published.candidates(
-                published.candidates().after(response, sent, timers.nowMillis(), timeoutMillis));
+                published.candidates().after(response, sent, clock.nowMillis(), timeoutMillis));
     }
 
     /** Publishes the state of the leader on this node. */

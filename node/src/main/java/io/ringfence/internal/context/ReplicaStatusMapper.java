@@ -73,7 +73,7 @@ public final class ReplicaStatusMapper {
                 Optional.of(versions(s, volatileState)),
                 shared.published().snapshotFailure(),
                 effects(s),
-                shared.published().clocks(shared.timers().moment()).map(this::clock));
+                shared.published().clocks(shared.clock().moment()).map(this::clock));
     }
 
     private ClockStatus clock(ClockReport report) {

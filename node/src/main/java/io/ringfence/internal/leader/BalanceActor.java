@@ -16,8 +16,8 @@ import io.ringfence.api.internal.client.Actors;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
-import io.ringfence.internal.message.LeadershipTransferMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage.YieldLeadership;
+import io.ringfence.internal.message.LeaderManagerMessage;
+import io.ringfence.internal.message.LeaderManagerMessage.YieldLeadership;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
@@ -39,7 +39,7 @@ public final class BalanceActor extends AbstractBehavior<BalanceActor.Command> {
     public sealed interface Command {}
 
     /** A group that was started on this node. */
-    public record Started(GroupContext shared, ActorRef<LeadershipTransferMessage> leadership)
+    public record Started(GroupContext shared, ActorRef<LeaderManagerMessage> leadership)
             implements Command {}
 
     private record Changed() implements Command {}

@@ -29,7 +29,7 @@ final class FailoverTimeline {
 
     /** For a leader that starts now. */
     static FailoverTimeline startingNow(GroupContext shared, Optional<Loss> loss) {
-        return new FailoverTimeline(loss, shared.timers().nowMillis());
+        return new FailoverTimeline(loss, shared.clock().nowMillis());
     }
 
     /** Records the end of all earlier phases, including skipped ones. */
@@ -52,10 +52,10 @@ final class FailoverTimeline {
 
     /** Called when the leader serves. After a failover, publishes and logs the timeline. */
     void publish(LeaderState leader, GroupContext shared) {
-        Optional<Failover> failover = after(leader.term().value(), shared.timers().nowMillis());
+        Optional<Failover> failover = after(leader.term().value(), shared.clock().nowMillis());
         if (failover.isEmpty()) return;
         Failover last = failover.get();
-        long wallMillis = shared.timers().tick().wallMillis();
+        long wallMillis = shared.clock().tick().wallMillis();
         Failover dated = new Failover(last.lost(), last.epoch(), last.millis(), wallMillis);
         shared.failedOver(dated);
         String phases = dated.toString();

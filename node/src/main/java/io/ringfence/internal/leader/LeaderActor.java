@@ -22,6 +22,7 @@ import io.ringfence.internal.context.ServingText;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.internal.message.GroupActorMessage;
+import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.LeaderMessage.Answered;
 import io.ringfence.internal.message.LeaderMessage.Batch;
@@ -45,7 +46,6 @@ import io.ringfence.internal.message.LeaderMessage.Stop;
 import io.ringfence.internal.message.LeaderMessage.Submit;
 import io.ringfence.internal.message.LeaderMessage.TakeSnapshot;
 import io.ringfence.internal.message.LeaderMessage.Wake;
-import io.ringfence.internal.message.LeadershipTransferMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -92,12 +92,12 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     record Siblings(
             ActorRef<ReplicaMessage> replica,
             ActorRef<GroupActorMessage> group,
-            ActorRef<LeadershipTransferMessage> manager) {}
+            ActorRef<LeaderManagerMessage> manager) {}
 
     private final GroupContext shared;
     private final ActorRef<ReplicaMessage> localReplica;
     private final ActorRef<GroupActorMessage> group;
-    private final ActorRef<LeadershipTransferMessage> manager;
+    private final ActorRef<LeaderManagerMessage> manager;
     private final TimerScheduler<LeaderMessage> timers;
     private final LeaderRules rules;
     private final Requests requests;
@@ -231,7 +231,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         boolean phaseChanged = decision.state().phase() != state.phase();
         state = decision.state();
         successor.update(state);
-        if (phaseChanged) timeline.entered(state.phase(), shared.timers().nowMillis());
+        if (phaseChanged) timeline.entered(state.phase(), shared.clock().nowMillis());
         if (state.phase().replicates()) epoch = state.term();
         shared.publishLeader(state);
         decision.actions().forEach(this::perform);
@@ -303,7 +303,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         shared.published().fence().ifPresent(requests::served);
         shared.published()
                 .fence()
-                .ifPresent(fence -> manager.tell(new LeadershipTransferMessage.Serves(fence)));
+                .ifPresent(fence -> manager.tell(new LeaderManagerMessage.Serves(fence)));
         if (serving instanceof ServingState.Serving) timeline.publish(state, shared);
     }
 
@@ -322,7 +322,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     /** Steps down because the local replica is unhealthy. The best successor starts at once. */
     private void handOver(String reason) {
         logger().warn("{} hands over: {}", state.id(), reason);
-        manager.tell(new LeadershipTransferMessage.ReplicaUnhealthy());
+        manager.tell(new LeaderManagerMessage.ReplicaUnhealthy());
         if (successor.chooseBest(groupNodes)) successor.sendTakeOver(state.id(), groupNodes);
         steppingDown = !epoch.equals(Term.ZERO);
         stopRequested = !steppingDown;
@@ -422,7 +422,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         // The node that wants to lead repeats its request.
         if (m.to().isPresent()) return this;
         String why = NoSuccessor.reason(state, shared, groupNodes);
-        manager.tell(new LeadershipTransferMessage.NoSuccessorFound(why));
+        manager.tell(new LeaderManagerMessage.NoSuccessorFound(why));
         return this;
     }
 
@@ -450,7 +450,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
 
     private Behavior<LeaderMessage> onWake() {
         newGroupRelease().ifPresent(this::decide);
-        Behavior<LeaderMessage> next = decide(shared.timers().tick());
+        Behavior<LeaderMessage> next = decide(shared.clock().tick());
         ticks.afterTick(requests.isEmpty() && !drain.started() && rules.isIdle(state));
         long nowMillis = state.clock().nowMillis();
         shared.published().clockWarnings(clocks.check(nowMillis, ClockReport.of(state), logger()));

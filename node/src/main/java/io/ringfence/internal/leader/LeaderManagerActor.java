@@ -26,18 +26,18 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.GroupActorMessage;
+import io.ringfence.internal.message.LeaderManagerMessage;
+import io.ringfence.internal.message.LeaderManagerMessage.LeaderDiscovered;
+import io.ringfence.internal.message.LeaderManagerMessage.Leave;
+import io.ringfence.internal.message.LeaderManagerMessage.NoSuccessorFound;
+import io.ringfence.internal.message.LeaderManagerMessage.NodeJoined;
+import io.ringfence.internal.message.LeaderManagerMessage.NodeLost;
+import io.ringfence.internal.message.LeaderManagerMessage.ReplicaUnhealthy;
+import io.ringfence.internal.message.LeaderManagerMessage.Serves;
+import io.ringfence.internal.message.LeaderManagerMessage.TakeOver;
+import io.ringfence.internal.message.LeaderManagerMessage.Transfer;
+import io.ringfence.internal.message.LeaderManagerMessage.YieldLeadership;
 import io.ringfence.internal.message.LeaderMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage.LeaderDiscovered;
-import io.ringfence.internal.message.LeadershipTransferMessage.Leave;
-import io.ringfence.internal.message.LeadershipTransferMessage.NoSuccessorFound;
-import io.ringfence.internal.message.LeadershipTransferMessage.NodeJoined;
-import io.ringfence.internal.message.LeadershipTransferMessage.NodeLost;
-import io.ringfence.internal.message.LeadershipTransferMessage.ReplicaUnhealthy;
-import io.ringfence.internal.message.LeadershipTransferMessage.Serves;
-import io.ringfence.internal.message.LeadershipTransferMessage.TakeOver;
-import io.ringfence.internal.message.LeadershipTransferMessage.Transfer;
-import io.ringfence.internal.message.LeadershipTransferMessage.YieldLeadership;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.leader.Candidates;
@@ -60,15 +60,15 @@ import java.util.concurrent.CompletableFuture;
  * ManagerRules}, and runs on every node. It resembles Akka's singleton manager, but the votes of
  * the replicas, not the cluster membership, decide which leader serves.
  */
-public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransferMessage> {
-    private record Check() implements LeadershipTransferMessage {}
+public final class LeaderManagerActor extends AbstractBehavior<LeaderManagerMessage> {
+    private record Check() implements LeaderManagerMessage {}
 
-    private record RemoteLeaderStopped(ActorRef<?> leader) implements LeadershipTransferMessage {}
+    private record RemoteLeaderStopped(ActorRef<?> leader) implements LeaderManagerMessage {}
 
     private final GroupContext shared;
     private final ActorRef<ReplicaMessage> replica;
     private final ActorRef<GroupActorMessage> group;
-    private final TimerScheduler<LeadershipTransferMessage> timers;
+    private final TimerScheduler<LeaderManagerMessage> timers;
     private final DeathWatch remoteLeaders;
     private final ManagerRules rules;
     private final Transfers transfers;
@@ -81,12 +81,12 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     private Optional<ActorRef<LeaderMessage>> localLeader = Optional.empty();
 
     /** Permanent failures of the leader are reported to {@code group}. */
-    public static Behavior<LeadershipTransferMessage> create(
+    public static Behavior<LeaderManagerMessage> create(
             GroupContext shared,
             ActorRef<ReplicaMessage> replica,
             ActorRef<GroupActorMessage> group) {
         return Behaviors.supervise(
-                        Actors.<LeadershipTransferMessage>withTimers(
+                        Actors.<LeaderManagerMessage>withTimers(
                                 (context, timers) ->
                                         new LeaderManagerActor(
                                                 context, timers, shared, replica, group)))
@@ -94,8 +94,8 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private LeaderManagerActor(
-            ActorContext<LeadershipTransferMessage> context,
-            TimerScheduler<LeadershipTransferMessage> timers,
+            ActorContext<LeaderManagerMessage> context,
+            TimerScheduler<LeaderManagerMessage> timers,
             GroupContext shared,
             ActorRef<ReplicaMessage> replica,
             ActorRef<GroupActorMessage> group) {
@@ -118,7 +118,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     @Override
-    public Receive<LeadershipTransferMessage> createReceive() {
+    public Receive<LeaderManagerMessage> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Check.class, m -> decide(new ManagerMessage.Check()))
                 .onMessage(LeaderDiscovered.class, this::onLeaderDiscovered)
@@ -139,7 +139,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
                 .build();
     }
 
-    private Behavior<LeadershipTransferMessage> decide(ManagerMessage message) {
+    private Behavior<LeaderManagerMessage> decide(ManagerMessage message) {
         ManagerView view = view();
         ManagerRules.ManagerDecision decision = rules.on(state, view, message);
         state = decision.state();
@@ -148,7 +148,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     private ManagerView view() {
-        Local.Tick now = shared.timers().tick();
+        Local.Tick now = shared.clock().tick();
         GroupNodes groupNodes = GroupNodes.of(getContext().getSystem(), shared);
         return new ManagerView(
                 now.nowMillis(),
@@ -224,7 +224,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         return new FailoverTimeline.Loss(loss.replica().name(), loss.detectedAtMillis());
     }
 
-    private Behavior<LeadershipTransferMessage> onLeaderDiscovered(LeaderDiscovered m) {
+    private Behavior<LeaderManagerMessage> onLeaderDiscovered(LeaderDiscovered m) {
         Optional<ActorRef<LeaderMessage>> before = lastLeader;
         lastLeader = Optional.of(m.leader());
         boolean local = localLeader.equals(lastLeader);
@@ -237,19 +237,19 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
     }
 
     /** The nodes of a partition also change without an event of the cluster. */
-    private Behavior<LeadershipTransferMessage> onNodeJoined() {
+    private Behavior<LeaderManagerMessage> onNodeJoined() {
         if (shared.isPartition()) {
             localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
         }
         return decide(new ManagerMessage.NodeJoined());
     }
 
-    private Behavior<LeadershipTransferMessage> onNodeLost(NodeLost m) {
+    private Behavior<LeaderManagerMessage> onNodeLost(NodeLost m) {
         localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
         return decide(new ManagerMessage.NodeLost(m.replica()));
     }
 
-    private Behavior<LeadershipTransferMessage> onRemoteLeaderStopped(ActorRef<?> other) {
+    private Behavior<LeaderManagerMessage> onRemoteLeaderStopped(ActorRef<?> other) {
         if (lastLeader.filter(other::equals).isEmpty() || localLeader.equals(lastLeader)) {
             return this;
         }
@@ -258,13 +258,13 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         return decide(new ManagerMessage.RemoteLeaderStopped(namesSuccessor));
     }
 
-    private Behavior<LeadershipTransferMessage> onLocalLeaderStopped() {
+    private Behavior<LeaderManagerMessage> onLocalLeaderStopped() {
         localLeader = Optional.empty();
         completeLeaveRequests();
         return decide(new ManagerMessage.LocalLeaderStopped());
     }
 
-    private Behavior<LeadershipTransferMessage> onTakeOver(TakeOver m) {
+    private Behavior<LeaderManagerMessage> onTakeOver(TakeOver m) {
         boolean free = localLeader.isEmpty();
         shared.published().handOvers().add(m.from().replica());
         decide(new ManagerMessage.TakeOver(m.from()));
@@ -273,7 +273,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         return this;
     }
 
-    private Behavior<LeadershipTransferMessage> onTransfer(Transfer m) {
+    private Behavior<LeaderManagerMessage> onTransfer(Transfer m) {
         Set<ReplicaId> voters = shared.members().voters();
         if (!voters.contains(m.to())) {
             String names = voters.stream().map(ReplicaId::name).sorted().collect(joining(", "));
@@ -290,23 +290,23 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         return this;
     }
 
-    private Behavior<LeadershipTransferMessage> onYield(YieldLeadership m) {
+    private Behavior<LeaderManagerMessage> onYield(YieldLeadership m) {
         localLeader.ifPresent(own -> own.tell(new LeaderMessage.Move(Optional.of(m.successor()))));
         return this;
     }
 
-    private Behavior<LeadershipTransferMessage> onServes(Serves m) {
+    private Behavior<LeaderManagerMessage> onServes(Serves m) {
         transfers.done(m.fence());
         return this;
     }
 
-    private Behavior<LeadershipTransferMessage> onStays(NoSuccessorFound m) {
+    private Behavior<LeaderManagerMessage> onStays(NoSuccessorFound m) {
         getContext().getLog().info("the leader stays at {}: {}", shared.replica(), m.reason());
         completeLeaveRequests();
         return this;
     }
 
-    private Behavior<LeadershipTransferMessage> onLeave(Leave m) {
+    private Behavior<LeaderManagerMessage> onLeave(Leave m) {
         decide(new ManagerMessage.Leave());
         if (localLeader.isEmpty()) {
             m.done().complete(Done.getInstance());
@@ -322,7 +322,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeadershipTransfe
         return this;
     }
 
-    private Behavior<LeadershipTransferMessage> cleanUp(String reason) {
+    private Behavior<LeaderManagerMessage> cleanUp(String reason) {
         transfers.giveUp(reason);
         completeLeaveRequests();
         return this;

@@ -1,9 +1,9 @@
 package io.ringfence.internal.leader;
 
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.Ticks;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.LeaderMessage.FlushPending;
 import io.ringfence.internal.message.LeaderMessage.TimerDue;
@@ -26,7 +26,7 @@ final class LeaderTicks {
     private static final long DELAY_MILLIS_MAX = 60_000;
 
     private final TimerScheduler<LeaderMessage> timers;
-    private final Timers clock;
+    private final GroupClock clock;
     private final Ticks<LeaderMessage> regular;
     private boolean flushScheduled;
 
@@ -35,7 +35,7 @@ final class LeaderTicks {
 
     LeaderTicks(TimerScheduler<LeaderMessage> timers, GroupContext shared) {
         this.timers = timers;
-        this.clock = shared.timers();
+        this.clock = shared.clock();
         this.regular = new Ticks<>(timers, new Wake(), shared);
         regular.start();
     }

@@ -1,7 +1,7 @@
 package io.ringfence.internal.leader;
 
 import io.ringfence.internal.membership.GroupNodes;
-import io.ringfence.internal.message.LeadershipTransferMessage.TakeOver;
+import io.ringfence.internal.message.LeaderManagerMessage.TakeOver;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.ReplicaId;

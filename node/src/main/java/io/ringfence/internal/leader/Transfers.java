@@ -6,9 +6,9 @@ import akka.cluster.typed.Cluster;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.membership.GroupNodes;
-import io.ringfence.internal.message.LeadershipTransferMessage.Transfer;
-import io.ringfence.internal.message.LeadershipTransferMessage.Transferred;
-import io.ringfence.internal.message.LeadershipTransferMessage.YieldLeadership;
+import io.ringfence.internal.message.LeaderManagerMessage.Transfer;
+import io.ringfence.internal.message.LeaderManagerMessage.Transferred;
+import io.ringfence.internal.message.LeaderManagerMessage.YieldLeadership;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
@@ -40,7 +40,7 @@ final class Transfers {
 
     /** Adds a request whose target is this node. */
     void add(Transfer m) {
-        long now = shared.timers().nowMillis();
+        long now = shared.clock().nowMillis();
         if (callers.isEmpty()) requestedAtMillis = now - RETRY_MILLIS;
         callers.add(new Caller(m.replyTo(), now + m.withinMillis()));
     }
@@ -81,7 +81,7 @@ final class Transfers {
     void onCheck(Optional<EntryId> localFence, Optional<ReplicaId> remoteLeader) {
         if (callers.isEmpty()) return;
         localFence.ifPresent(this::done);
-        long now = shared.timers().nowMillis();
+        long now = shared.clock().nowMillis();
         expire(now);
         if (callers.isEmpty() || remoteLeader.isEmpty()) return;
         if (now - requestedAtMillis < RETRY_MILLIS) return;

@@ -160,18 +160,18 @@ public final class DowningActor extends AbstractActorWithTimers {
     private boolean hasUnreachable() {
         return !unreached.isEmpty()
                 || reachabilityQuorum.anyReportsUnreachable(
-                        reachability.voters(), reachability.timers().nowMillis());
+                        reachability.voters(), reachability.clock().nowMillis());
     }
 
     private void changed() {
-        changedAtMillis = reachability.timers().nowMillis();
+        changedAtMillis = reachability.clock().nowMillis();
         if (getTimers().isTimerActive(Timer.ROUND)) return;
         ticks.next();
         getTimers().startTimerWithFixedDelay(Timer.ROUND, Timer.ROUND, round);
     }
 
     private void onRound() {
-        boolean settled = reachability.timers().nowMillis() - changedAtMillis >= SETTLES_MILLIS;
+        boolean settled = reachability.clock().nowMillis() - changedAtMillis >= SETTLES_MILLIS;
         if (settled && isClusterStable()) getTimers().cancel(Timer.ROUND);
         else ticks.next();
     }
@@ -191,7 +191,7 @@ public final class DowningActor extends AbstractActorWithTimers {
         boolean changed = !now.equals(unreached);
         unreached = now;
         reachabilityQuorum.recordReport(
-                replica, cluster.selfUniqueAddress(), unreached, reachability.timers().nowMillis());
+                replica, cluster.selfUniqueAddress(), unreached, reachability.clock().nowMillis());
         if (changed) {
             sendReport();
             checkFrequently();
@@ -236,7 +236,7 @@ public final class DowningActor extends AbstractActorWithTimers {
     }
 
     private void applyReports() {
-        long now = reachability.timers().nowMillis();
+        long now = reachability.clock().nowMillis();
         if (unreached.isEmpty()) {
             margins.update(Set.of(), Set.of(), now);
             reachability.vouchFor(Set.of());
@@ -314,7 +314,7 @@ public final class DowningActor extends AbstractActorWithTimers {
     private void recordReport(Member reporter, UnreachableReport report) {
         Optional<ReplicaId> voter = voterAt(reporter);
         if (voter.isEmpty()) return;
-        long now = reachability.timers().nowMillis();
+        long now = reachability.clock().nowMillis();
         reachabilityQuorum.recordReport(voter.get(), report.at(), report.members(), now);
         if (!report.members().isEmpty()) checkFrequently();
         applyReports();
@@ -323,7 +323,7 @@ public final class DowningActor extends AbstractActorWithTimers {
     /** An empty report would vouch for members that have not responded yet. */
     private void respondBeforeJoining(UnreachableReport report) {
         List<UniqueAddress> blockers =
-                joinBlockers.among(report.members(), reachability.timers().nowMillis());
+                joinBlockers.among(report.members(), reachability.clock().nowMillis());
         if (blockers.isEmpty()) return;
         sendReport(report.at(), new UnreachableReport(cluster.selfUniqueAddress(), blockers));
     }
@@ -342,7 +342,7 @@ public final class DowningActor extends AbstractActorWithTimers {
      */
     private void onBlockedJoin(Member previous, UnreachableReport report) {
         recordReport(previous, report);
-        long now = reachability.timers().nowMillis();
+        long now = reachability.clock().nowMillis();
         Set<UniqueAddress> condemned = reachabilityQuorum.condemned(reachability.voters(), now);
         for (UniqueAddress member : report.members()) {
             if (!condemned.contains(member)) continue;

@@ -15,7 +15,7 @@ import akka.cluster.typed.GetCurrentState;
 import akka.cluster.typed.Subscribe;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.message.LeadershipTransferMessage;
+import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.message.StatusMessage;
@@ -61,7 +61,7 @@ public record GroupNodes(
             ActorRef<ReplicaMessage> replica,
             ActorRef<RouterMessage> router,
             ActorRef<StatusMessage> status,
-            ActorRef<LeadershipTransferMessage> leadership) {}
+            ActorRef<LeaderManagerMessage> leadership) {}
 
     /** Sends the message to the actor whenever the membership or the reachability changes. */
     public static <C> void subscribeToChanges(ActorContext<C> context, C message) {

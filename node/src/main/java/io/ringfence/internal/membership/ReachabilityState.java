@@ -3,7 +3,7 @@ package io.ringfence.internal.membership;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.event.EventStream;
-import io.ringfence.internal.context.Timers;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.protocol.ReplicaId;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class ReachabilityState {
     /** Keyed by event stream, the only part of its actor system that a failure detector gets. */
     private static final Map<EventStream, ReachabilityState> ALL = new WeakHashMap<>();
 
-    private final Timers timers = Timers.system();
+    private final GroupClock clock = GroupClock.system();
     private final List<Supplier<SortedSet<ReplicaId>>> groups = new CopyOnWriteArrayList<>();
     private final Map<String, BooleanSupplier> foundings = new ConcurrentHashMap<>();
     private final List<BooleanSupplier> servings = new CopyOnWriteArrayList<>();
@@ -53,8 +53,8 @@ public final class ReachabilityState {
         }
     }
 
-    public Timers timers() {
-        return timers;
+    public GroupClock clock() {
+        return clock;
     }
 
     /** True for the first call only, whose caller starts {@link ProcessProbes}. */
@@ -113,7 +113,7 @@ public final class ReachabilityState {
     /** Like {@link #isGone}, but only after the delay of {@link #delayDowning}. */
     boolean isGoneForDowning(String address) {
         Long atMillis = goneAtMillis.get(address);
-        return atMillis != null && timers.nowMillis() - atMillis >= exitDelayMillis;
+        return atMillis != null && clock.nowMillis() - atMillis >= exitDelayMillis;
     }
 
     /** Akka's membership learns of each exit that much later than the groups do (ADR 0070). */
@@ -122,7 +122,7 @@ public final class ReachabilityState {
     }
 
     void gone(String address) {
-        goneAtMillis.putIfAbsent(address, timers.nowMillis());
+        goneAtMillis.putIfAbsent(address, clock.nowMillis());
     }
 
     /** Whether heartbeats from that address are overdue, regardless of other nodes' reports. */

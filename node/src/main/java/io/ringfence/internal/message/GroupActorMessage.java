@@ -57,7 +57,7 @@ public interface GroupActorMessage {
             ActorRef<RouterMessage> router,
             ActorRef<ReaderMessage> reader,
             ActorRef<StatusMessage> status,
-            ActorRef<LeadershipTransferMessage> leadership,
+            ActorRef<LeaderManagerMessage> leadership,
             ActorRef<WatchersMessage> watchers) {
         /** Passes each request to the router, unless this node can serve it locally. */
         public void takeAll(List<ClientRequest> requests) {

@@ -23,7 +23,7 @@ sealed interface Wire
                 UnreachableReport,
                 StatusMessage.Report,
                 StatusMessage.Reported,
-                LeadershipTransferMessage.YieldLeadership,
-                LeadershipTransferMessage.TakeOver,
-                LeadershipTransferMessage.Transfer,
-                LeadershipTransferMessage.Transferred {}
+                LeaderManagerMessage.YieldLeadership,
+                LeaderManagerMessage.TakeOver,
+                LeaderManagerMessage.Transfer,
+                LeaderManagerMessage.Transferred {}

@@ -66,10 +66,10 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     entry(UnreachableReport.class, "W1:Unreached"),
                     entry(StatusMessage.Report.class, "W1:Report"),
                     entry(StatusMessage.Reported.class, "W1:Reported"),
-                    entry(LeadershipTransferMessage.YieldLeadership.class, "W1:MakeRoom"),
-                    entry(LeadershipTransferMessage.TakeOver.class, "W1:TakeOver"),
-                    entry(LeadershipTransferMessage.Transfer.class, "W1:Transfer"),
-                    entry(LeadershipTransferMessage.Transferred.class, "W1:Transferred"));
+                    entry(LeaderManagerMessage.YieldLeadership.class, "W1:MakeRoom"),
+                    entry(LeaderManagerMessage.TakeOver.class, "W1:TakeOver"),
+                    entry(LeaderManagerMessage.Transfer.class, "W1:Transfer"),
+                    entry(LeaderManagerMessage.Transferred.class, "W1:Transferred"));
 
     /** A separate manifest, because a release without sessions would apply every retry. */
     private static final String IN_SESSION = "W1:SubmitInSession";
@@ -149,17 +149,17 @@ public final class WireSerializer extends SerializerWithStringManifest {
         }
         if (message instanceof RouterMessage.ServingChanged m) return record(m).toByteArray();
         if (message instanceof UnreachableReport m) return WireValues.record(m).toByteArray();
-        if (message instanceof LeadershipTransferMessage.Transfer m) return record(m).toByteArray();
-        if (message instanceof LeadershipTransferMessage.Transferred m) {
+        if (message instanceof LeaderManagerMessage.Transfer m) return record(m).toByteArray();
+        if (message instanceof LeaderManagerMessage.Transferred m) {
             return WireProto.Transferred.newBuilder()
                     .setOutcome(OutcomeFormat.encode(m.outcome()))
                     .build()
                     .toByteArray();
         }
-        if (message instanceof LeadershipTransferMessage.YieldLeadership m) {
+        if (message instanceof LeaderManagerMessage.YieldLeadership m) {
             return WireValues.record(m).toByteArray();
         }
-        if (message instanceof LeadershipTransferMessage.TakeOver m) {
+        if (message instanceof LeaderManagerMessage.TakeOver m) {
             return WireValues.record(m).toByteArray();
         }
         if (message instanceof StatusMessage.Report m) {
@@ -399,7 +399,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 r.getActivates());
     }
 
-    private WireProto.Transfer record(LeadershipTransferMessage.Transfer m) {
+    private WireProto.Transfer record(LeaderManagerMessage.Transfer m) {
         return WireProto.Transfer.newBuilder()
                 .setTo(m.to().name())
                 .setWithinMillis(m.withinMillis())
@@ -407,15 +407,15 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 .build();
     }
 
-    private LeadershipTransferMessage.Transfer transfer(WireProto.Transfer r) {
+    private LeaderManagerMessage.Transfer transfer(WireProto.Transfer r) {
         ProtoValues.present(r.hasTo() && r.hasWithinMillis() && r.hasReplyTo());
-        return new LeadershipTransferMessage.Transfer(
+        return new LeaderManagerMessage.Transfer(
                 ReplicaId.of(r.getTo()), r.getWithinMillis(), refs.ref(r.getReplyTo()));
     }
 
-    private static LeadershipTransferMessage.Transferred transferred(WireProto.Transferred r) {
+    private static LeaderManagerMessage.Transferred transferred(WireProto.Transferred r) {
         ProtoValues.present(r.hasOutcome());
-        return new LeadershipTransferMessage.Transferred(OutcomeFormat.decode(r.getOutcome()));
+        return new LeaderManagerMessage.Transferred(OutcomeFormat.decode(r.getOutcome()));
     }
 
     private StatusMessage.Report report(WireProto.Report r) {

@@ -323,29 +323,29 @@ final class WireValues {
         return new UnreachableReport(member(r.getAt()), members);
     }
 
-    static WireProto.MakeRoom record(LeadershipTransferMessage.YieldLeadership m) {
+    static WireProto.MakeRoom record(LeaderManagerMessage.YieldLeadership m) {
         return WireProto.MakeRoom.newBuilder()
                 .setAt(record(m.at()))
                 .setSuccessor(m.successor().name())
                 .build();
     }
 
-    static LeadershipTransferMessage.YieldLeadership yieldLeadership(WireProto.MakeRoom r) {
+    static LeaderManagerMessage.YieldLeadership yieldLeadership(WireProto.MakeRoom r) {
         ProtoValues.present(r.hasAt() && r.hasSuccessor());
-        return new LeadershipTransferMessage.YieldLeadership(
+        return new LeaderManagerMessage.YieldLeadership(
                 member(r.getAt()), ReplicaId.of(r.getSuccessor()));
     }
 
-    static WireProto.TakeOver record(LeadershipTransferMessage.TakeOver m) {
+    static WireProto.TakeOver record(LeaderManagerMessage.TakeOver m) {
         return WireProto.TakeOver.newBuilder()
                 .setReplica(m.from().replica().name())
                 .setLeader(m.from().name())
                 .build();
     }
 
-    static LeadershipTransferMessage.TakeOver takeOver(WireProto.TakeOver r) {
+    static LeaderManagerMessage.TakeOver takeOver(WireProto.TakeOver r) {
         ProtoValues.present(r.hasReplica() && r.hasLeader());
-        return new LeadershipTransferMessage.TakeOver(
+        return new LeaderManagerMessage.TakeOver(
                 new LeaderId(ReplicaId.of(r.getReplica()), r.getLeader()));
     }
 

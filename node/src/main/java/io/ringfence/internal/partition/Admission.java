@@ -22,7 +22,7 @@ final class Admission {
 
     private final PartitionHost<?, ?> host;
     private final TableClient table;
-    private final Errands errands;
+    private final RequestsInFlight inFlight;
     private final String zone;
     private final Layout layout;
 
@@ -32,12 +32,12 @@ final class Admission {
     private boolean refused;
     private Set<String> awaited = Set.of();
 
-    Admission(PartitionHost<?, ?> host, TableClient table, Errands errands) {
+    Admission(PartitionHost<?, ?> host, TableClient table, RequestsInFlight inFlight) {
         Optional<RestoreMark> mark = RestoreMark.read(host.directory(), host.group());
         boolean checksKeys = host.config().getBoolean("ringfence.check-keys");
         this.host = host;
         this.table = table;
-        this.errands = errands;
+        this.inFlight = inFlight;
         this.zone = host.config().getString("ringfence.zone");
         this.layout =
                 new Layout(
@@ -59,7 +59,7 @@ final class Admission {
         Optional<String> refusal =
                 placement.refusal(host.here(), layout).filter(why -> created || known);
         if (refusal.isPresent()) return refuse(refusal.get());
-        if (!known && isHost() && errands.isFree(this)) register(created);
+        if (!known && isHost() && inFlight.isFree(this)) register(created);
         if (!created) logAwaited(placement);
         return created;
     }
@@ -67,15 +67,15 @@ final class Admission {
     /** An empty local replica does not show that the table is new, so that takes a current read. */
     private void register(boolean created) {
         if (created || unfit.isEmpty()) {
-            errands.run(
+            inFlight.run(
                     this,
                     table.submit(
                             new PlacementChange.Register(host.here(), zone, layout),
                             TableClient.TIMEOUT));
-            errands.rest(this, Duration.ofSeconds(1));
+            inFlight.rest(this, Duration.ofSeconds(1));
             return;
         }
-        errands.run(
+        inFlight.run(
                 this,
                 table.read(TableClient.TIMEOUT),
                 read -> {

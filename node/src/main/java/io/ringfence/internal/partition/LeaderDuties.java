@@ -4,7 +4,7 @@ import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Requester;
-import io.ringfence.internal.message.LeadershipTransferMessage;
+import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
@@ -33,7 +33,7 @@ final class LeaderDuties {
     private final PartitionHost<?, ?> host;
     private final TableClient table;
     private final Presence presence;
-    private final Errands errands;
+    private final RequestsInFlight inFlight;
 
     /** The partitions whose leader an operator has transferred here, since a node last came. */
     private final Set<Integer> transferred = new HashSet<>();
@@ -44,11 +44,15 @@ final class LeaderDuties {
     private Set<String> up = Set.of();
     private int lastYielded;
 
-    LeaderDuties(PartitionHost<?, ?> host, TableClient table, Presence presence, Errands errands) {
+    LeaderDuties(
+            PartitionHost<?, ?> host,
+            TableClient table,
+            Presence presence,
+            RequestsInFlight inFlight) {
         this.host = host;
         this.table = table;
         this.presence = presence;
-        this.errands = errands;
+        this.inFlight = inFlight;
     }
 
     void perform(PartitionsView view, Map<Integer, ? extends RunningReplica<?, ?>> running) {
@@ -80,33 +84,33 @@ final class LeaderDuties {
     }
 
     private void forTable(PartitionsView view, RunningReplica.Led led) {
-        if (!table.isStored() && errands.isFree(table)) {
+        if (!table.isStored() && inFlight.isFree(table)) {
             // Any entry would do, and this one also keeps the log short.
-            errands.run(table, table.replica().handle().snapshot(TableClient.TIMEOUT));
+            inFlight.run(table, table.replica().handle().snapshot(TableClient.TIMEOUT));
         }
         Subject subject = new Subject(host.group());
-        if (!errands.isFree(subject)) return;
+        if (!inFlight.isFree(subject)) return;
         Optional<PlacementChange> forget = MoveRules.forgotten(view.table(), led.committed());
         BiFunction<Placement, Members, Optional<MemberChange>> rule =
                 (now, members) -> TableVoters.ALL.change(now, members, view.up(), led.promoted());
         if (forget.isPresent()) {
-            errands.run(subject, table.submit(forget.get(), TableClient.TIMEOUT));
+            inFlight.run(subject, table.submit(forget.get(), TableClient.TIMEOUT));
         } else if (rule.apply(view.table(), led.latest()).isPresent()) {
-            errands.run(subject, change(table.replica(), rule));
+            inFlight.run(subject, change(table.replica(), rule));
         }
     }
 
     private void forPartition(
             Placement placement, int p, RunningReplica<?, ?> replica, RunningReplica.Led led) {
         Subject subject = new Subject(replica.shared().group());
-        if (!errands.isFree(subject)) return;
+        if (!inFlight.isFree(subject)) return;
         Row row = placement.rows().get(p);
         Optional<PlacementChange> report =
                 MoveRules.report(p, row, led.committed(), led.epoch(), led.commitIndex());
         if (report.isPresent()) {
-            errands.run(subject, table.submit(report.get(), TableClient.TIMEOUT));
+            inFlight.run(subject, table.submit(report.get(), TableClient.TIMEOUT));
         } else if (MoveRules.change(placement, row, led.latest()).isPresent()) {
-            errands.run(
+            inFlight.run(
                     subject,
                     change(
                             replica,
@@ -165,9 +169,7 @@ final class LeaderDuties {
             UniqueAddress self = Cluster.get(host.system()).selfMember().uniqueAddress();
             replica.refs()
                     .leadership()
-                    .tell(
-                            new LeadershipTransferMessage.YieldLeadership(
-                                    self, ReplicaId.of(to.get())));
+                    .tell(new LeaderManagerMessage.YieldLeadership(self, ReplicaId.of(to.get())));
             lastYielded = p;
             return;
         }

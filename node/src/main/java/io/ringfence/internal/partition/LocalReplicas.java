@@ -68,7 +68,7 @@ final class LocalReplicas<C, R> {
     private final PartitionRouter<C, R> router;
     private final MessageGate gate;
     private final Supplier<PartitionsView> view;
-    private final Errands errands;
+    private final RequestsInFlight inFlight;
     private final ReplicaRows rows;
     private final Held[] held;
     private final List<Forwarders> forwarders;
@@ -85,13 +85,13 @@ final class LocalReplicas<C, R> {
             PartitionRouter<C, R> router,
             MessageGate gate,
             Supplier<PartitionsView> view,
-            Errands errands) {
+            RequestsInFlight inFlight) {
         this.host = host;
         this.table = table;
         this.router = router;
         this.gate = gate;
         this.view = view;
-        this.errands = errands;
+        this.inFlight = inFlight;
         this.rows = new ReplicaRows(Journal.database(host.config()));
         this.held = new Held[host.count()];
         Arrays.fill(held, Held.NOTHING);
@@ -115,7 +115,7 @@ final class LocalReplicas<C, R> {
         if (scanAt.filter(Deadline::isOver).isPresent()) scan();
         for (int p = 0; p < held.length; p++) {
             Row row = placement.rows().get(p);
-            if (errands.isFree(new Subject(p))) step(p, row, Optional.empty());
+            if (inFlight.isFree(new Subject(p))) step(p, row, Optional.empty());
             RunningReplica<C, R> replica = running.get(p);
             if (replica == null) continue;
             forwarders.get(p).takeClients(row.nodes().contains(host.here()) || replica.leads());
@@ -146,7 +146,7 @@ final class LocalReplicas<C, R> {
         switch (HostingRules.ALL.next(row, host.here(), held[p], evidence)) {
             case NONE -> {
                 recover(p);
-                if (evidence.isPresent()) errands.rest(new Subject(p), RETRY);
+                if (evidence.isPresent()) inFlight.rest(new Subject(p), RETRY);
             }
             case CONFIRM -> confirm(p);
             case START_JOINER -> start(p, Roster.joining(host.nameOf(p)), Held.JOINER);
@@ -168,12 +168,12 @@ final class LocalReplicas<C, R> {
         RecoveryRules.rowChange(table.newest(), p, host.here(), view.get().up())
                 .ifPresent(
                         change ->
-                                errands.run(
+                                inFlight.run(
                                         new Subject(p), table.submit(change, TableClient.TIMEOUT)));
     }
 
     private void confirm(int p) {
-        errands.run(
+        inFlight.run(
                 new Subject(p),
                 table.read(TableClient.TIMEOUT).thenCompose(read -> confirm(p, read)),
                 confirmed -> step(p, confirmed.row(), Optional.of(confirmed.evidence())));
@@ -229,14 +229,14 @@ final class LocalReplicas<C, R> {
         held[p] = as;
         forwarders.get(p).clear();
         tasks.stopped(replica.handle());
-        errands.run(
+        inFlight.run(
                 new Subject(p),
                 host.starter().stop(replica),
-                stopped -> errands.rest(new Subject(p), SETTLING));
+                stopped -> inFlight.rest(new Subject(p), SETTLING));
     }
 
     private void delete(int p) {
-        errands.rest(new Subject(p), RETRY);
+        inFlight.rest(new Subject(p), RETRY);
         Optional<Ownership> ownership = host.ownership().get();
         if (ownership.isEmpty()) return;
         scanAt = Optional.of(Deadline.after(RESCAN));

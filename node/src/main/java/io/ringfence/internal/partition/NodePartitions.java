@@ -57,7 +57,7 @@ public final class NodePartitions<C, R> {
     private final Presence presence;
     private final Reports reports;
     private final MessageGate gate = new MessageGate();
-    private final Errands errands;
+    private final RequestsInFlight inFlight;
     private final Admission admission;
     private final LocalReplicas<C, R> replicas;
     private final LeaderDuties duties;
@@ -87,10 +87,10 @@ public final class NodePartitions<C, R> {
         this.table = new TableClient(host.table());
         this.presence = new Presence(host.system(), role);
         this.reports = new Reports(host.system(), host.group(), role, host.here());
-        this.errands = new Errands(thread);
-        this.admission = new Admission(host, table, errands);
-        this.replicas = new LocalReplicas<>(host, table, router, gate, this::view, errands);
-        this.duties = new LeaderDuties(host, table, presence, errands);
+        this.inFlight = new RequestsInFlight(thread);
+        this.admission = new Admission(host, table, inFlight);
+        this.replicas = new LocalReplicas<>(host, table, router, gate, this::view, inFlight);
+        this.duties = new LeaderDuties(host, table, presence, inFlight);
         this.calls = new PartitionCalls(host, this::view, this::replica);
         PlannerActor.start(host.system(), host.group(), table, presence, this::view);
         registerGauges(host.meters());
@@ -145,8 +145,8 @@ public final class NodePartitions<C, R> {
         if (!presence.up().contains(host.here()) && replicas.running().isEmpty()) return;
         if (!admission.admits(placement)) return;
         gate.follow(placement.pause());
-        if (gate.isOverdue() && errands.isFree(gate)) {
-            errands.run(
+        if (gate.isOverdue() && inFlight.isFree(gate)) {
+            inFlight.run(
                     gate,
                     table.submit(
                             new PlacementChange.Resume(placement.pause()), TableClient.TIMEOUT));

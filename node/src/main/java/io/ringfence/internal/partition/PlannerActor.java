@@ -11,7 +11,6 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.Deadline;
-import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.Planner;
@@ -78,7 +77,7 @@ final class PlannerActor {
                                                 .onFailure(SupervisorStrategy.restart()),
                                         "ringfence.planner-" + group)
                                 .withSettings(
-                                        SingletonPlaceholder.harmlessTwice(system)
+                                        Actors.harmlessTwice(system)
                                                 .withRole(NodePartitions.roleOf(group))));
     }
 

@@ -9,7 +9,7 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.GroupActorMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage;
+import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
@@ -97,7 +97,7 @@ public record RunningReplica<C, R>(
 
     /** Makes the leader on this node look for the nodes of its group again. */
     void peersChanged() {
-        refs.leadership().tell(new LeadershipTransferMessage.NodeJoined());
+        refs.leadership().tell(new LeaderManagerMessage.NodeJoined());
     }
 
     CompletionStage<Outcome<Payload>> change(MemberChange change, EntryId ifAt, Duration within) {

@@ -50,7 +50,7 @@ final class LogKeeper {
 
     void onSnapshotFailed() {
         failures++;
-        failedAtMillis = shared.timers().nowMillis();
+        failedAtMillis = shared.clock().nowMillis();
     }
 
     /** See {@link ReplicaRules#relieve}. */
@@ -68,6 +68,6 @@ final class LogKeeper {
         if (failures == 0) return false;
         long pauseMillis =
                 shared.settings().restartMax().toMillis() << Math.min(failures - 1, DOUBLINGS_MAX);
-        return shared.timers().nowMillis() - failedAtMillis < pauseMillis;
+        return shared.clock().nowMillis() - failedAtMillis < pauseMillis;
     }
 }

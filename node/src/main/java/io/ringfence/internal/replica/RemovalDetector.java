@@ -49,7 +49,7 @@ final class RemovalDetector {
         this.router = router;
         this.reader = reader;
         this.wasMember = !mayJoin;
-        this.quietSinceMillis = shared.timers().nowMillis();
+        this.quietSinceMillis = shared.clock().nowMillis();
     }
 
     /**
@@ -59,7 +59,7 @@ final class RemovalDetector {
      */
     Optional<GroupActorMessage> poll(boolean hasLeader) {
         if (shared.isPartition()) return Optional.empty();
-        long now = shared.timers().nowMillis();
+        long now = shared.clock().nowMillis();
         boolean doubts = shared.members().removal().isPresent() || votesAsReader();
         // A leader sends heartbeats only to members.
         if (hasLeader) wasMember = true;

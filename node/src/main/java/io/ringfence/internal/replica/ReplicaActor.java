@@ -273,11 +273,11 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         for (Action action : logKeeper.relief(rules, state, volatileState, applier)) {
             perform(state, action, Optional.empty());
         }
-        return decide(state, shared.timers().tick());
+        return decide(state, shared.clock().tick());
     }
 
     private void catchUpWithTime() {
-        long now = shared.timers().nowMillis();
+        long now = shared.clock().nowMillis();
         if (ticks.isStale(volatileState.nowMillis(), now)) {
             volatileState = rules.at(volatileState, now);
         }
@@ -294,7 +294,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private EffectBuilder<Event, ReplicaState> carryOut(
             ReplicaDecision decision, Optional<ActorRef<LeaderMessage>> leader) {
         long begun = metrics.now();
-        long begunMillis = shared.timers().nowMillis();
+        long begunMillis = shared.clock().nowMillis();
         if (!decision.events().isEmpty()) beginWrite(decision);
         return Effect()
                 .persist(decision.events())
@@ -302,7 +302,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         after -> {
                             metrics.persisted(decision.events(), begun);
                             decision.events().forEach(event -> retention.onWritten(context, event));
-                            long endedMillis = shared.timers().nowMillis();
+                            long endedMillis = shared.clock().nowMillis();
                             reports.wrote(endedMillis - begunMillis);
                             clock = clock.after(decision.events(), endedMillis);
                             if (isRefused(after)) return;
@@ -381,7 +381,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private void respond(ActorRef<LeaderMessage> to, Response answer) {
         Response measured =
                 heap.addTo(answer, applier.isRestoring() ? written.snapshot() : Optional.empty());
-        Response timed = clock.addTo(measured, shared.timers().moment());
+        Response timed = clock.addTo(measured, shared.clock().moment());
         storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(timed)));
     }
 

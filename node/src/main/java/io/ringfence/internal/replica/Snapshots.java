@@ -72,7 +72,7 @@ final class Snapshots {
         applier.taker().hold();
         long spanMillis = Math.min(STAGGER_MILLIS * shared.budget().groups(), STAGGER_MILLIS_MAX);
         Duration pause =
-                Duration.ofMillis(Math.floorMod(shared.timers().tick().chance(), spanMillis));
+                Duration.ofMillis(Math.floorMod(shared.clock().tick().chance(), spanMillis));
         context.scheduleOnce(pause, context.getSelf(), new ReplicaMessage.SnapshotDue());
     }
 

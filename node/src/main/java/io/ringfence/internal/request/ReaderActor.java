@@ -126,7 +126,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         this.router = router;
         this.queryAdapter =
                 context.messageAdapter(LeaderMessage.QueryAnswered.class, QueryResult::new);
-        this.lastConfirmSent = shared.timers().tick();
+        this.lastConfirmSent = shared.clock().tick();
         this.lastReadAt = lastConfirmSent;
         this.freshness = new Freshness(lastConfirmSent);
         // Random, so that late responses to an earlier instance match no request.
@@ -155,7 +155,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
             return this;
         }
         bytes += WaitingBytes.of(request.payload());
-        lastReadAt = shared.timers().tick();
+        lastReadAt = shared.clock().tick();
         boolean first = !timers.isTimerActive(new Wake());
         if (first) timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
         boolean hasTimeToWait = request.within().compareTo(FIRST_CONFIRM_WAIT.multipliedBy(3)) > 0;
@@ -196,7 +196,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
                 confirmed.filter(c -> c.number() > reading.confirmsBefore()).isPresent();
         return reading.first()
                 && !isConfirmed
-                && reading.age(shared.timers().tick()) < FIRST_CONFIRM_WAIT.toMillis();
+                && reading.age(shared.clock().tick()) < FIRST_CONFIRM_WAIT.toMillis();
     }
 
     private ReplicaReads.Wanted wanted(Reading reading) {
@@ -215,7 +215,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         if (confirmInFlight) return;
         confirmInFlight = true;
         long number = ++confirmsSent;
-        Tick now = shared.timers().tick();
+        Tick now = shared.clock().tick();
         lastConfirmSent = now;
         ActorRef<ReaderMessage> self = getContext().getSelf();
         ClientRequest request =
@@ -254,7 +254,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     private Outcome<Payload> withAge(Outcome<Payload> outcome) {
         if (!(outcome instanceof Outcome.Done<Payload> done)) return outcome;
         long stamp = shared.published().replica().map(v -> stamp(v.state(), done)).orElse(0L);
-        long age = freshness.ageMillis(done.at().index(), stamp, shared.timers().tick());
+        long age = freshness.ageMillis(done.at().index(), stamp, shared.clock().tick());
         return new Outcome.Done<>(done.result(), done.at(), age);
     }
 
@@ -265,7 +265,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     }
 
     private Behavior<ReaderMessage> onWake() {
-        Tick now = shared.timers().tick();
+        Tick now = shared.clock().tick();
         List.copyOf(readings.entrySet()).stream()
                 .filter(entry -> entry.getValue().isExpired(now))
                 .forEach(entry -> complete(entry.getKey(), timedOut(entry.getValue().request())));

@@ -167,7 +167,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         context.setLoggerName(RouterActor.class);
         this.shared = shared;
         this.pendingRequests =
-                new PendingRequests<>(shared.timers().tick().chance(), "no leader serves here yet");
+                new PendingRequests<>(shared.clock().tick().chance(), "no leader serves here yet");
     }
 
     @Override
@@ -205,7 +205,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         if (pendingRequests.size() == 0 && !timers.isTimerActive(new Wake())) {
             timers.startTimerWithFixedDelay(new Wake(), tick);
         }
-        long nowMillis = shared.timers().nowMillis();
+        long nowMillis = shared.clock().nowMillis();
         long bytesMax = shared.budget().requestBytes(shared.settings().leader());
         for (ClientRequest each : requests) {
             ClientRequest request = shared.metrics().router().measured(each);
@@ -476,7 +476,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     }
 
     private Behavior<RouterMessage> onWake() {
-        pendingRequests.expire(shared.timers().nowMillis());
+        pendingRequests.expire(shared.clock().nowMillis());
         if (pendingRequests.size() == 0) timers.cancel(new Wake());
         return dispatch();
     }

@@ -153,7 +153,7 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
     /** A status that was already stale on its own node keeps its age. */
     private void remember(ReplicaId of, ReplicaStatus status) {
         if (status.ageMillis() < 0) return;
-        known.put(of, new Known(status, shared.timers().nowMillis() - status.ageMillis()));
+        known.put(of, new Known(status, shared.clock().nowMillis() - status.ageMillis()));
     }
 
     private void markUnreachable(ReplicaId of) {
@@ -164,6 +164,6 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
     private ReplicaStatus lastKnown(ReplicaId of) {
         Known last = known.get(of);
         if (last == null) return statusMapper.unknown(of);
-        return statusMapper.withAge(last.status(), shared.timers().nowMillis() - last.atMillis());
+        return statusMapper.withAge(last.status(), shared.clock().nowMillis() - last.atMillis());
     }
 }

@@ -94,7 +94,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         this.shared = shared;
         this.timers = timers;
         this.machine = machine;
-        this.serving = new ServingHistory(shared.timers().tick().chance());
+        this.serving = new ServingHistory(shared.clock().tick().chance());
         this.peerChanges = new PeerChanges(context.getSystem(), shared);
         ActorRef<WatchersMessage> self = context.getSelf();
         shared.published().onHalt(() -> self.tell(new Applied()));
@@ -150,7 +150,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     /** Earlier than the request's timeout, so that the response arrives in time. */
     private long deadlineMillis(ClientRequest request) {
         long waitMillis = request.within().minus(Watches.GRACE).toMillis();
-        return shared.timers().nowMillis() + Math.min(waitMillis, Watches.WAIT_MAX.toMillis());
+        return shared.clock().nowMillis() + Math.min(waitMillis, Watches.WAIT_MAX.toMillis());
     }
 
     private PendingWatch createWatch(Payload payload) {
@@ -172,7 +172,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         if (outcome.isEmpty() && watcher.pendingWatch().elsewhere().isPresent()) {
             outcome = stalled().map(why -> new Outcome.Rejected<>(new Rejection.NotServing(why)));
         }
-        if (outcome.isEmpty() && shared.timers().nowMillis() >= watcher.deadlineMillis()) {
+        if (outcome.isEmpty() && shared.clock().nowMillis() >= watcher.deadlineMillis()) {
             outcome = Optional.of(watcher.pendingWatch().onTimeout());
         }
         if (outcome.isEmpty()) return false;
@@ -261,7 +261,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
 
     private void wakeAt(long millis) {
         wakesAtMillis = millis;
-        long waitMillis = Math.max(0, millis - shared.timers().nowMillis());
+        long waitMillis = Math.max(0, millis - shared.clock().nowMillis());
         timers.startSingleTimer(new Wake(), Duration.ofMillis(waitMillis));
     }
 

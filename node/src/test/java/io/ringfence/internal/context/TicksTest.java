@@ -36,7 +36,7 @@ class TicksTest {
             new GroupContext(
                     Roster.of("g", "r1"),
                     Settings.of(config),
-                    Timers.system(),
+                    GroupClock.system(),
                     new PublishedState(),
                     GroupMetrics.none(),
                     LeaderDecisions.none());

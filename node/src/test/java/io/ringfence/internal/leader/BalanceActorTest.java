@@ -14,13 +14,13 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.TestNode;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.membership.ClusterStates;
-import io.ringfence.internal.message.LeadershipTransferMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage.YieldLeadership;
+import io.ringfence.internal.message.LeaderManagerMessage;
+import io.ringfence.internal.message.LeaderManagerMessage.YieldLeadership;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.LeaderId;
@@ -54,7 +54,7 @@ class BalanceActorTest {
                             """));
 
     private final ActorTestKit kit = ActorTestKit.create("test", CONFIG);
-    private final TestProbe<LeadershipTransferMessage> leadership = kit.createTestProbe();
+    private final TestProbe<LeaderManagerMessage> leadership = kit.createTestProbe();
     private final ActorRef<BalanceActor.Command> balance =
             kit.spawn(BalanceActor.create(Duration.ofSeconds(1)));
 
@@ -132,7 +132,7 @@ class BalanceActorTest {
                 new GroupContext(
                         roster,
                         Settings.of(CONFIG),
-                        Timers.system(),
+                        GroupClock.system(),
                         published,
                         GroupMetrics.none(),
                         LeaderDecisions.none());

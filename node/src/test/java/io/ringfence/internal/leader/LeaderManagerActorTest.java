@@ -20,18 +20,18 @@ import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.TestMember;
 import io.ringfence.TestNode;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.GroupActorMessage;
+import io.ringfence.internal.message.LeaderManagerMessage;
+import io.ringfence.internal.message.LeaderManagerMessage.LeaderDiscovered;
+import io.ringfence.internal.message.LeaderManagerMessage.NodeLost;
+import io.ringfence.internal.message.LeaderManagerMessage.TakeOver;
+import io.ringfence.internal.message.LeaderManagerMessage.Transfer;
+import io.ringfence.internal.message.LeaderManagerMessage.Transferred;
 import io.ringfence.internal.message.LeaderMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage.LeaderDiscovered;
-import io.ringfence.internal.message.LeadershipTransferMessage.NodeLost;
-import io.ringfence.internal.message.LeadershipTransferMessage.TakeOver;
-import io.ringfence.internal.message.LeadershipTransferMessage.Transfer;
-import io.ringfence.internal.message.LeadershipTransferMessage.Transferred;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.replica.ChangeHistory;
@@ -90,7 +90,7 @@ class LeaderManagerActorTest {
     private final TestProbe<Transferred> refusals = kit.createTestProbe();
     private final TestProbe<ActorIdentity> identities = kit.createTestProbe();
     private ActorRef<ReplicaMessage> replica;
-    private ActorRef<LeadershipTransferMessage> manager;
+    private ActorRef<LeaderManagerMessage> manager;
     private GroupContext shared;
 
     /** The only member has the role of r2 too, so that r2's process counts as running. */
@@ -287,7 +287,7 @@ class LeaderManagerActorTest {
         TestMember.await(kit.system(), assertion);
     }
 
-    private record Clock(AtomicLong millis) implements Timers {
+    private record Clock(AtomicLong millis) implements GroupClock {
         @Override
         public Local.Tick tick() {
             return new Local.Tick(nowMillis(), nowMillis(), 0);

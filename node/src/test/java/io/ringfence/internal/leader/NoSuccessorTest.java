@@ -10,10 +10,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.membership.ClusterStates;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.metrics.GroupMetrics;
@@ -43,7 +43,7 @@ class NoSuccessorTest {
                 new GroupContext(
                         roster,
                         SETTINGS,
-                        Timers.system(),
+                        GroupClock.system(),
                         new PublishedState(),
                         GroupMetrics.none(),
                         LeaderDecisions.none());

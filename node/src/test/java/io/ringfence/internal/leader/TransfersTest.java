@@ -21,10 +21,10 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
-import io.ringfence.internal.message.LeadershipTransferMessage;
-import io.ringfence.internal.message.LeadershipTransferMessage.Transfer;
-import io.ringfence.internal.message.LeadershipTransferMessage.Transferred;
-import io.ringfence.internal.message.LeadershipTransferMessage.YieldLeadership;
+import io.ringfence.internal.message.LeaderManagerMessage;
+import io.ringfence.internal.message.LeaderManagerMessage.Transfer;
+import io.ringfence.internal.message.LeaderManagerMessage.Transferred;
+import io.ringfence.internal.message.LeaderManagerMessage.YieldLeadership;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.replica.PassingClock;
 import io.ringfence.protocol.EntryId;
@@ -95,15 +95,15 @@ class TransfersTest {
     }
 
     /** Receives the messages for the leader manager on that node. */
-    private static TestProbe<LeadershipTransferMessage> manager(ActorTestKit kit) {
-        TestProbe<LeadershipTransferMessage> manager = kit.createTestProbe();
+    private static TestProbe<LeaderManagerMessage> manager(ActorTestKit kit) {
+        TestProbe<LeaderManagerMessage> manager = kit.createTestProbe();
         TestProbe<Done> started = kit.createTestProbe();
         Behavior<Void> group =
                 Behaviors.setup(
                         context -> {
                             context.spawn(
                                     Behaviors.monitor(
-                                            LeadershipTransferMessage.class,
+                                            LeaderManagerMessage.class,
                                             manager.getRef(),
                                             Behaviors.ignore()),
                                     GroupNodes.SUCCESSION);
@@ -128,7 +128,7 @@ class TransfersTest {
     @Test
     void theLeaderIsAskedAgainUntilThisNodeLeads() {
         ActorTestKit kit = node(RingfenceConfig.MOVES_LEADERS);
-        TestProbe<LeadershipTransferMessage> manager = manager(kit);
+        TestProbe<LeaderManagerMessage> manager = manager(kit);
         TestProbe<Transferred> asker = kit.createTestProbe();
         Transfers transfers = new Transfers(shared, kit.system());
         transfers.add(transfer(R2, asker));
@@ -167,7 +167,7 @@ class TransfersTest {
     @Test
     void aRequestForAnotherNodeIsForwarded() {
         ActorTestKit kit = node(RingfenceConfig.MOVES_LEADERS);
-        TestProbe<LeadershipTransferMessage> manager = manager(kit);
+        TestProbe<LeaderManagerMessage> manager = manager(kit);
         TestProbe<Transferred> asker = kit.createTestProbe();
         Transfers transfers = new Transfers(shared, kit.system());
         transfers.forward(transfer(R1, asker));

@@ -11,10 +11,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
@@ -37,7 +37,7 @@ class GroupNodesTest {
             new GroupContext(
                     Roster.of("g", "r1", "r2", "r3"),
                     Settings.of(CONFIG),
-                    Timers.system(),
+                    GroupClock.system(),
                     new PublishedState(),
                     GroupMetrics.none(),
                     LeaderDecisions.none());

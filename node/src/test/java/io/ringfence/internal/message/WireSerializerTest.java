@@ -66,8 +66,7 @@ class WireSerializerTest {
 
     private final TestProbe<LeaderMessage> leader = KIT.createTestProbe();
     private final TestProbe<RouterMessage> router = KIT.createTestProbe();
-    private final TestProbe<LeadershipTransferMessage.Transferred> successor =
-            KIT.createTestProbe();
+    private final TestProbe<LeaderManagerMessage.Transferred> successor = KIT.createTestProbe();
     private final TestProbe<StatusMessage.Reported> reader = KIT.createTestProbe();
 
     @AfterAll
@@ -126,15 +125,12 @@ class WireSerializerTest {
         }
         samples.add(new StatusMessage.Report(reader.getRef()));
         samples.add(
-                new LeadershipTransferMessage.Transfer(
-                        ReplicaId.of("r2"), 60_000, successor.getRef()));
+                new LeaderManagerMessage.Transfer(ReplicaId.of("r2"), 60_000, successor.getRef()));
         for (Outcome<Payload> outcome : outcomes()) {
-            samples.add(new LeadershipTransferMessage.Transferred(outcome));
+            samples.add(new LeaderManagerMessage.Transferred(outcome));
         }
-        samples.add(
-                new LeadershipTransferMessage.YieldLeadership(
-                        unreached().at(), ReplicaId.of("r3")));
-        samples.add(new LeadershipTransferMessage.TakeOver(ReplicaFixture.L1));
+        samples.add(new LeaderManagerMessage.YieldLeadership(unreached().at(), ReplicaId.of("r3")));
+        samples.add(new LeaderManagerMessage.TakeOver(ReplicaFixture.L1));
         samples.add(unreached());
         samples.add(new UnreachableReport(unreached().at(), List.of()));
         return samples;

@@ -1,13 +1,13 @@
 package io.ringfence.internal.replica;
 
-import io.ringfence.internal.context.Timers;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.protocol.message.Local;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The system clock, which a test can advance. */
-public final class PassingClock implements Timers {
-    private final Timers system = Timers.system();
+public final class PassingClock implements GroupClock {
+    private final GroupClock system = GroupClock.system();
     private final AtomicLong passedMillis = new AtomicLong();
 
     public void pass(Duration time) {

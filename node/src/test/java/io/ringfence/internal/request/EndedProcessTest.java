@@ -16,10 +16,10 @@ import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.metrics.GroupMetrics;
@@ -60,7 +60,7 @@ class EndedProcessTest {
             new GroupContext(
                     Roster.of("g", "r1"),
                     SETTINGS,
-                    Timers.system(),
+                    GroupClock.system(),
                     published,
                     GroupMetrics.none(),
                     LeaderDecisions.none());

@@ -11,10 +11,10 @@ import io.ringfence.Settings;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.ReaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -39,7 +39,7 @@ class GoneReplicaTest {
             new GroupContext(
                     Roster.of("g", "r1"),
                     Settings.of(config),
-                    Timers.system(),
+                    GroupClock.system(),
                     published,
                     GroupMetrics.none(),
                     LeaderDecisions.none());

@@ -14,10 +14,10 @@ import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.metrics.GroupMetrics;
@@ -47,7 +47,7 @@ class RouterActorTest {
             new GroupContext(
                     Roster.of("g", "r1"),
                     Settings.of(config),
-                    Timers.system(),
+                    GroupClock.system(),
                     new PublishedState(),
                     GroupMetrics.none(),
                     LeaderDecisions.none());

@@ -11,10 +11,10 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.api.internal.client.Backlogs;
+import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.context.Timers;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.metrics.GroupMetrics;
@@ -46,7 +46,7 @@ class SilentLeaderTest {
             new GroupContext(
                     Roster.of("g", "r1"),
                     Settings.of(config),
-                    Timers.system(),
+                    GroupClock.system(),
                     new PublishedState(),
                     GroupMetrics.none(),
                     LeaderDecisions.none());

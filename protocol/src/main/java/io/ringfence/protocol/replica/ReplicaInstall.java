@@ -71,9 +71,9 @@ final class ReplicaInstall {
         if (rules.covers(s, commit(s, volatileState), offered.at())) {
             return acknowledgeCovered(s, heard, offered);
         }
-        Optional<Transfer> running = volatileState.transfer();
+        Optional<IncomingSnapshot> running = volatileState.transfer();
         if (running.isPresent() && running.get().isOf(offered.id())) {
-            Transfer same = running.get().from(m.source());
+            IncomingSnapshot same = running.get().from(m.source());
             List<Action> actions = requestNextChunks(s, heard, same);
             actions.add(progress(s, heard, same));
             return new ReplicaDecision(List.of(), actions);
@@ -81,7 +81,8 @@ final class ReplicaInstall {
         if (running.isPresent() && !rules.replacesTransfer(offered, running.get().snapshot())) {
             return ReplicaDecision.act(new Action.Keep(heard));
         }
-        return startTransfer(s, heard, Transfer.start(copy(m), m.source(), heard.nowMillis()));
+        return startTransfer(
+                s, heard, IncomingSnapshot.start(copy(m), m.source(), heard.nowMillis()));
     }
 
     /** A copy of an unconfirmed snapshot names the replica that computed the state. */
@@ -122,14 +123,14 @@ final class ReplicaInstall {
     }
 
     private ReplicaDecision startTransfer(
-            ReplicaState s, VolatileState volatileState, Transfer fresh) {
+            ReplicaState s, VolatileState volatileState, IncomingSnapshot fresh) {
         List<Action> actions = new ArrayList<>();
         VolatileState now = volatileState.with(fresh);
         actions.add(new Action.Keep(now));
         // Keep an old snapshot of a committed entry: this replica may be writing the same one.
         volatileState
                 .transfer()
-                .map(Transfer::snapshot)
+                .map(IncomingSnapshot::snapshot)
                 .filter(old -> old.index().isAfter(commit(s, volatileState)))
                 .ifPresent(old -> actions.add(new Action.DropSnapshot(old.id())));
         actions.add(new Action.FindChunks(fresh.snapshot()));
@@ -137,7 +138,8 @@ final class ReplicaInstall {
         return new ReplicaDecision(List.of(), actions);
     }
 
-    private static Action progress(ReplicaState s, VolatileState volatileState, Transfer t) {
+    private static Action progress(
+            ReplicaState s, VolatileState volatileState, IncomingSnapshot t) {
         return new Action.Reply(
                 new Response.SnapshotProgress(
                         s.standing(),
@@ -152,9 +154,9 @@ final class ReplicaInstall {
 
     /** Saves the progress, and requests the next chunks. */
     private List<Action> requestNextChunks(
-            ReplicaState s, VolatileState volatileState, Transfer t) {
+            ReplicaState s, VolatileState volatileState, IncomingSnapshot t) {
         List<Integer> wanted = t.wanted(settings.chunksInFlightMax());
-        Transfer asked = t.asked(wanted, volatileState.nowMillis());
+        IncomingSnapshot asked = t.asked(wanted, volatileState.nowMillis());
         List<Action> actions = new ArrayList<>();
         actions.add(new Action.Keep(volatileState.with(asked)));
         actions.addAll(fetchRequests(s, volatileState, asked, wanted));
@@ -162,7 +164,7 @@ final class ReplicaInstall {
     }
 
     private static List<Action> fetchRequests(
-            ReplicaState s, VolatileState volatileState, Transfer t, List<Integer> chunks) {
+            ReplicaState s, VolatileState volatileState, IncomingSnapshot t, List<Integer> chunks) {
         List<Action> actions = new ArrayList<>();
         LeaderId leader = volatileState.leader().orElseThrow();
         for (int chunk : chunks) {
@@ -175,31 +177,32 @@ final class ReplicaInstall {
     }
 
     /** Like {@link #requestNextChunks}, or starts the check when all chunks are stored. */
-    private ReplicaDecision advanced(ReplicaState s, VolatileState volatileState, Transfer t) {
+    private ReplicaDecision advanced(
+            ReplicaState s, VolatileState volatileState, IncomingSnapshot t) {
         List<Action> actions = requestNextChunks(s, volatileState, t);
-        if (t.stage() == Transfer.Stage.CHECKING) {
+        if (t.stage() == IncomingSnapshot.Stage.CHECKING) {
             actions.add(new Action.CheckSnapshot(t.snapshot()));
         }
         return new ReplicaDecision(List.of(), actions);
     }
 
     ReplicaDecision onChunksFound(ReplicaState s, VolatileState volatileState, ChunksFound m) {
-        Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.FINDING);
+        IncomingSnapshot t = running(volatileState, m.snapshot(), IncomingSnapshot.Stage.FINDING);
         return t == null
                 ? ReplicaDecision.NOTHING
                 : advanced(s, volatileState, t.found(m.stored()));
     }
 
     /** The transfer of that snapshot, if it is at that stage; null for a late message. */
-    private static Transfer running(
-            VolatileState volatileState, SnapshotId id, Transfer.Stage stage) {
-        Transfer t = volatileState.transfer().orElse(null);
+    private static IncomingSnapshot running(
+            VolatileState volatileState, SnapshotId id, IncomingSnapshot.Stage stage) {
+        IncomingSnapshot t = volatileState.transfer().orElse(null);
         return t != null && t.isOf(id) && t.stage() == stage ? t : null;
     }
 
     /** Ignores a chunk of an older term's offer, or of another snapshot. */
     ReplicaDecision onFetched(ReplicaState s, VolatileState volatileState, ChunkFetched m) {
-        Transfer t = awaitingTransfer(s, volatileState, m);
+        IncomingSnapshot t = awaitingTransfer(s, volatileState, m);
         if (t == null) return ReplicaDecision.NOTHING;
         // This replica may have started or finished writing the same snapshot itself.
         if (isCovered(s, volatileState, t)) {
@@ -213,33 +216,33 @@ final class ReplicaInstall {
 
     /** The replica retries this source until the leader names another. */
     ReplicaDecision onRefused(ReplicaState s, VolatileState volatileState, ChunkRefused m) {
-        Transfer t = awaitingTransfer(s, volatileState, m);
+        IncomingSnapshot t = awaitingTransfer(s, volatileState, m);
         if (t == null || !t.source().equals(m.from())) return ReplicaDecision.NOTHING;
-        Transfer troubled = t.withTrouble(m.reason());
+        IncomingSnapshot troubled = t.withTrouble(m.reason());
         return ReplicaDecision.act(
                 new Action.Keep(volatileState.with(troubled)),
                 progress(s, volatileState, troubled));
     }
 
-    private Transfer awaitingTransfer(
+    private IncomingSnapshot awaitingTransfer(
             ReplicaState s, VolatileState volatileState, SnapshotChunkMessage m) {
         TermFence.Verdict verdict = rules.classify(s, Boundary.SNAPSHOT, m.term());
         if (verdict instanceof TermFence.Fenced || !volatileState.isOf(m.leader(), m.term())) {
             return null;
         }
-        Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.FETCHING);
+        IncomingSnapshot t = running(volatileState, m.snapshot(), IncomingSnapshot.Stage.FETCHING);
         return t != null && t.asked().containsKey(m.chunk()) ? t : null;
     }
 
     ReplicaDecision onStored(ReplicaState s, VolatileState volatileState, ChunkStored m) {
-        Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.FETCHING);
+        IncomingSnapshot t = running(volatileState, m.snapshot(), IncomingSnapshot.Stage.FETCHING);
         if (t == null || !t.storing().contains(m.chunk())) return ReplicaDecision.NOTHING;
         return advanced(s, volatileState, t.stored(m.chunk(), volatileState.nowMillis()));
     }
 
     /** Installs an intact snapshot. Otherwise all chunks are fetched again. */
     ReplicaDecision onChecked(ReplicaState s, VolatileState volatileState, SnapshotChecked m) {
-        Transfer t = running(volatileState, m.snapshot(), Transfer.Stage.CHECKING);
+        IncomingSnapshot t = running(volatileState, m.snapshot(), IncomingSnapshot.Stage.CHECKING);
         if (t == null) return diskCheck.onChecked(s, volatileState, m);
         // The entries may have arrived meanwhile, so the stored snapshot may be this replica's own.
         if (isCovered(s, volatileState, t)) {
@@ -251,13 +254,13 @@ final class ReplicaInstall {
         return install(s, volatileState, t.snapshot());
     }
 
-    private boolean isCovered(ReplicaState s, VolatileState volatileState, Transfer t) {
+    private boolean isCovered(ReplicaState s, VolatileState volatileState, IncomingSnapshot t) {
         return rules.covers(s, commit(s, volatileState), t.snapshot().at());
     }
 
     private ReplicaDecision restartTransfer(
-            ReplicaState s, VolatileState volatileState, Transfer t, String flaw) {
-        Transfer fresh = restarted(volatileState, t).withTrouble(flaw);
+            ReplicaState s, VolatileState volatileState, IncomingSnapshot t, String flaw) {
+        IncomingSnapshot fresh = restarted(volatileState, t).withTrouble(flaw);
         List<Action> actions = new ArrayList<>();
         VolatileState without = volatileState.withoutTransfer();
         actions.add(
@@ -269,8 +272,8 @@ final class ReplicaInstall {
     }
 
     /** Restarts the transfer, which will find the chunks that are already stored. */
-    private static Transfer restarted(VolatileState volatileState, Transfer t) {
-        return Transfer.start(t.snapshot(), t.source(), volatileState.nowMillis());
+    private static IncomingSnapshot restarted(VolatileState volatileState, IncomingSnapshot t) {
+        return IncomingSnapshot.start(t.snapshot(), t.source(), volatileState.nowMillis());
     }
 
     private ReplicaDecision install(
@@ -300,7 +303,7 @@ final class ReplicaInstall {
     /** Requests overdue chunks again. */
     List<Action> onTick(ReplicaState s, VolatileState volatileState) {
         if (volatileState.transfer().isEmpty()) return List.of();
-        Transfer t = volatileState.transfer().get();
+        IncomingSnapshot t = volatileState.transfer().get();
         long limitMillis = STUCK_RETRANSMISSIONS * settings.retransmitMillis();
         if (t.isStuck(volatileState.nowMillis(), limitMillis)) {
             // The store works sequentially, so the scan sees the result of all earlier writes.
@@ -309,7 +312,7 @@ final class ReplicaInstall {
         }
         List<Integer> overdue = t.overdue(volatileState.nowMillis(), settings.retransmitMillis());
         if (overdue.isEmpty()) return List.of();
-        Transfer asked = t.asked(overdue, volatileState.nowMillis());
+        IncomingSnapshot asked = t.asked(overdue, volatileState.nowMillis());
         List<Action> actions = new ArrayList<>();
         actions.add(new Action.Keep(volatileState.with(asked)));
         actions.addAll(fetchRequests(s, volatileState, asked, overdue));

@@ -42,7 +42,7 @@ public record VolatileState(
         Index commitIndex,
         long heardAtMillis,
         long nowMillis,
-        Optional<Transfer> transfer,
+        Optional<IncomingSnapshot> transfer,
         PendingReport unreported,
         Optional<SnapshotPins> snapshotPins,
         VoteHold voteHold,
@@ -181,10 +181,10 @@ public record VolatileState(
 
     /** The progress of the snapshot that is being received, if any. */
     public Optional<Resync> resync() {
-        return transfer.map(Transfer::progress);
+        return transfer.map(IncomingSnapshot::progress);
     }
 
-    VolatileState with(Transfer now) {
+    VolatileState with(IncomingSnapshot now) {
         return VolatileStateBuilder.builder(this).transfer(Optional.of(now)).build();
     }
 

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class TimersTest {
+class GroupClockTest {
     /** Fixed at 5 ms of monotonic time, and one second of Unix time. */
-    private record Still() implements Timers {
+    private record Still() implements GroupClock {
         @Override
         public Local.Tick tick() {
             return new Local.Tick(5, 1_000, 42);
@@ -25,14 +25,14 @@ class TimersTest {
     @ParameterizedTest
     @ValueSource(longs = {250, -250, 3_600_000})
     void anOffsetShiftsOnlyTheWallClock(long millis) {
-        Timers off = new Still().withWallAhead(Duration.ofMillis(millis));
+        GroupClock off = new Still().withWallAhead(Duration.ofMillis(millis));
         assertThat(off.tick()).isEqualTo(new Local.Tick(5, 1_000 + millis, 42));
         assertThat(off.nowMillis()).isEqualTo(5);
     }
 
     @Test
     void aZeroOffsetChangesNothing() {
-        Timers right = new Still();
+        GroupClock right = new Still();
         assertThat(right.withWallAhead(Duration.ZERO)).isSameAs(right);
     }
 }

@@ -19,14 +19,14 @@ import org.slf4j.LoggerFactory;
  * The requests in flight of a node's partition thread, at most one for each subject. A partition
  * that does not respond thus holds up no other. For that thread only.
  */
-final class Errands {
-    private static final Logger LOG = LoggerFactory.getLogger(Errands.class);
+final class RequestsInFlight {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestsInFlight.class);
 
     private final Executor thread;
     private final Map<Object, Deadline> resting = new HashMap<>();
     private final Set<Object> running = new HashSet<>();
 
-    Errands(Executor thread) {
+    RequestsInFlight(Executor thread) {
         this.thread = thread;
     }
 

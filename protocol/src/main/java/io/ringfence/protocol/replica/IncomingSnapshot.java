@@ -29,7 +29,7 @@ import java.util.TreeSet;
 @RecordBuilder.Options(
         builderClassModifiers = {},
         enableWither = false)
-record Transfer(
+record IncomingSnapshot(
         Snapshot snapshot,
         ReplicaId source,
         Stage stage,
@@ -48,8 +48,8 @@ record Transfer(
         CHECKING
     }
 
-    static Transfer start(Snapshot snapshot, ReplicaId source, long now) {
-        return new Transfer(
+    static IncomingSnapshot start(Snapshot snapshot, ReplicaId source, long now) {
+        return new IncomingSnapshot(
                 snapshot,
                 source,
                 Stage.FINDING,
@@ -72,22 +72,22 @@ record Transfer(
     }
 
     /** Switches to another replica that has the same snapshot. */
-    Transfer from(ReplicaId other) {
+    IncomingSnapshot from(ReplicaId other) {
         if (other.equals(source)) return this;
-        return TransferBuilder.builder(this)
+        return IncomingSnapshotBuilder.builder(this)
                 .source(other)
                 .asked(new TreeMap<>())
                 .trouble(Optional.empty())
                 .build();
     }
 
-    Transfer withTrouble(String why) {
-        return TransferBuilder.builder(this).trouble(Optional.of(why)).build();
+    IncomingSnapshot withTrouble(String why) {
+        return IncomingSnapshotBuilder.builder(this).trouble(Optional.of(why)).build();
     }
 
     /** Records how many chunks, from the first on, are already stored. */
-    Transfer found(int chunks) {
-        return new Transfer(
+    IncomingSnapshot found(int chunks) {
+        return new IncomingSnapshot(
                 snapshot,
                 source,
                 chunks >= snapshot.chunks() ? Stage.CHECKING : Stage.FETCHING,
@@ -126,13 +126,13 @@ record Transfer(
         return stage == Stage.FETCHING && !storing.isEmpty() && now - movedAtMillis >= limitMillis;
     }
 
-    Transfer asked(List<Integer> chunks, long now) {
+    IncomingSnapshot asked(List<Integer> chunks, long now) {
         SortedMap<Integer, Long> more = new TreeMap<>(asked);
         for (int chunk : chunks) more.put(chunk, now);
         return with(stage, stored, ahead, more, storing, movedAtMillis);
     }
 
-    Transfer fetched(int chunk, long now) {
+    IncomingSnapshot fetched(int chunk, long now) {
         SortedMap<Integer, Long> fewer = new TreeMap<>(asked);
         fewer.remove(chunk);
         SortedSet<Integer> more = new TreeSet<>(storing);
@@ -140,7 +140,7 @@ record Transfer(
         return with(stage, stored, ahead, fewer, more, now);
     }
 
-    Transfer stored(int chunk, long now) {
+    IncomingSnapshot stored(int chunk, long now) {
         SortedSet<Integer> fewer = new TreeSet<>(storing);
         fewer.remove(chunk);
         SortedSet<Integer> more = new TreeSet<>(ahead);
@@ -151,14 +151,14 @@ record Transfer(
         return with(next, contiguous, more, asked, fewer, now);
     }
 
-    private Transfer with(
+    private IncomingSnapshot with(
             Stage stage,
             int stored,
             SortedSet<Integer> ahead,
             SortedMap<Integer, Long> asked,
             SortedSet<Integer> storing,
             long movedAtMillis) {
-        return TransferBuilder.builder(this)
+        return IncomingSnapshotBuilder.builder(this)
                 .stage(stage)
                 .stored(stored)
                 .movedAtMillis(movedAtMillis)

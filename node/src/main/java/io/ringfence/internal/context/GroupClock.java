@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * The only source of time and random numbers for rules and actors. Called on actor threads, from
  * several at once.
  */
-public interface Timers {
+public interface GroupClock {
     /** The current time, with fresh random bits. */
     Local.Tick tick();
 
@@ -30,16 +30,16 @@ public interface Timers {
     }
 
     /** The system's clocks and random numbers. The monotonic clock starts at zero. */
-    static Timers system() {
-        return new SystemTimers();
+    static GroupClock system() {
+        return new SystemClock();
     }
 
-    /** These timers with the wall clock shifted forwards, or backwards if negative. */
-    default Timers withWallAhead(Duration by) {
+    /** This clock with the wall clock shifted forwards, or backwards if negative. */
+    default GroupClock withWallAhead(Duration by) {
         return by.isZero() ? this : new Shifted(this, by.toMillis());
     }
 
-    record Shifted(Timers delegate, long aheadMillis) implements Timers {
+    record Shifted(GroupClock delegate, long aheadMillis) implements GroupClock {
         @Override
         public Local.Tick tick() {
             Local.Tick tick = delegate.tick();
@@ -59,11 +59,11 @@ public interface Timers {
         }
     }
 
-    final class SystemTimers implements Timers {
+    final class SystemClock implements GroupClock {
         private final SecureRandom random = new SecureRandom();
         private final long origin = System.nanoTime();
 
-        private SystemTimers() {}
+        private SystemClock() {}
 
         @Override
         public Local.Tick tick() {
