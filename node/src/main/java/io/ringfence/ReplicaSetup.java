@@ -198,7 +198,7 @@ public record ReplicaSetup<C, R>(
      * Uses the application's own actor system, for example {@code setup ->
      * ActorSystem.create(Shop.create(), "shop", setup)}. The host calls this at the start, and
      * again each time that the node has to rejoin its cluster. The seed nodes name the same actor
-     * system. {@code docs/use/actor-system.md} lists what Ringfence changes there.
+     * system. {@code docs/use/existing-cluster.md} lists what Ringfence changes there.
      *
      * @param creating called by the host's thread, one call at a time
      */

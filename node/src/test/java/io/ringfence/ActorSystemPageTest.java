@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
@@ -9,15 +10,19 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Journal;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code docs/use/actor-system.md} lists exactly the settings that {@code withSystem} changes. */
+/** {@code docs/use/existing-cluster.md} names exactly what {@code withSystem} changes. */
 class ActorSystemPageTest {
-    private static final String PAGE = "actor-system.md";
+    private static final Path PAGE = Path.of("../docs/use/existing-cluster.md");
+    private static final String NO_HOOKS = "akka.jvm-shutdown-hooks = off";
     private static final String SCHEDULER = "akka.scheduler.implementation";
     private static final Config LIBRARIES = ConfigFactory.load();
     private static final Database UNUSED =
@@ -43,7 +48,7 @@ class ActorSystemPageTest {
                             changes.putIfAbsent(path, "removed");
                             changes.remove(path, value);
                         });
-        // These are references to akka.cluster.singleton, which the page lists.
+        // These are references to akka.cluster.singleton, which is compared.
         changes.keySet().removeIf(path -> path.contains("sharding.coordinator-singleton."));
         return changes;
     }
@@ -62,30 +67,24 @@ class ActorSystemPageTest {
         return value.toString().replaceFirst("^(\\d+) ", "$1");
     }
 
+    /** The indented block of the page. */
     private static Config ofEveryNode() throws IOException {
-        return ConfigFactory.parseString(blocks("Settings of every node").get(0));
+        return ConfigFactory.parseString(
+                Files.readAllLines(PAGE).stream()
+                        .filter(line -> line.startsWith("    akka."))
+                        .collect(joining("\n")));
     }
 
-    private static Config ofShared(int block) throws IOException {
-        return ConfigFactory.parseString(blocks("Settings of a shared actor system").get(block));
-    }
-
-    private static List<String> blocks(String heading) throws IOException {
-        return DocumentedRelease.blocks(PAGE, heading, "hocon");
-    }
-
-    @Test
-    void theListForASharedActorSystemIsTrue() throws IOException {
-        assertThat(changes(received("")))
-                .containsExactlyInAnyOrderEntriesOf(
-                        values(ofShared(0).withFallback(ofEveryNode())));
-    }
-
-    @Test
-    void theListForTheProfileFastIsTrue() throws IOException {
-        Config listed = ofShared(1).withFallback(ofShared(0)).withFallback(ofEveryNode());
-        assertThat(changes(received("ringfence.profile = fast")))
-                .containsExactlyInAnyOrderEntriesOf(values(listed));
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "fast"})
+    void aSharedActorSystemGetsTheSectionsThatThePageNames(String profile) throws IOException {
+        Config listed = ofEveryNode().withFallback(ConfigFactory.parseString(NO_HOOKS));
+        for (String section :
+                List.of("profiles." + profile, "actor-systems.shared", "akka-defaults")) {
+            listed = listed.withFallback(LIBRARIES.getConfig("ringfence." + section));
+        }
+        assertThat(changes(received("ringfence.profile = " + profile)))
+                .containsExactlyInAnyOrderEntriesOf(changes(listed.withFallback(LIBRARIES)));
     }
 
     @Test
@@ -99,5 +98,11 @@ class ActorSystemPageTest {
         assertThat(received("").getString(SCHEDULER)).isEqualTo(LIBRARIES.getString(SCHEDULER));
         assertThat(ReplicaHost.settings(setup("")).getString(SCHEDULER))
                 .endsWith("SleepingScheduler");
+    }
+
+    @Test
+    void theDefaultDispatcherOfTheApplicationStays() {
+        assertThat(changes(received("")).keySet())
+                .noneMatch(path -> path.startsWith("akka.actor.default-dispatcher."));
     }
 }

@@ -19,7 +19,7 @@ final class Pages {
 
     static List<String> all() {
         return Stream.concat(
-                        Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md"),
+                        Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md", "UPGRADING.md"),
                         below("docs").stream().filter(name -> name.endsWith(".md")))
                 .sorted()
                 .toList();

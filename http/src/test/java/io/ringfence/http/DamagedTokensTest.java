@@ -190,7 +190,7 @@ class DamagedTokensTest {
         }
     }
 
-    /** The manual lists these kinds. */
+    /** ADR 0022 lists these kinds. */
     @Test
     void atAStartOnlyDamageThatEqualsAWholeFileGivesMore() {
         String whole = withSecrets(HARD);

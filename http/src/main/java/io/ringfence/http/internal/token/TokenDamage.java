@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * file: a word alone is an admin token, and a right without a prefix covers all keys.
  *
  * <p>A file with markers proves that it is whole. Without markers some damaged files equal whole
- * ones; {@code docs/operate/security.md} lists which of them pass. Each check throws an {@link
+ * ones; {@code docs/adr/0022} lists which of them pass. Each check throws an {@link
  * IllegalArgumentException} that quotes nothing from the file.
  */
 public final class TokenDamage {
