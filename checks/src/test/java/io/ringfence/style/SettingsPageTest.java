@@ -2,9 +2,6 @@ package io.ringfence.style;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import io.ringfence.RingfenceConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayDeque;
@@ -16,59 +13,64 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The tables of settings are made from the {@code reference.conf} by {@code -Drewrite}. */
+/**
+ * The {@code reference.conf} files explain every setting. The table of the common ones is made from
+ * them by {@code -Drewrite}.
+ */
 class SettingsPageTest {
     private static final String PAGE = "docs/operate/settings.md";
     private static final String HEAD = "| setting and default | meaning |\n|---|---|\n";
     private static final String OURS = "ringfence.";
 
-    /** The rows of the first table, in order, each by its first setting. */
+    /** The rows of the table, in order, each by its first setting. */
     private static final List<String> COMMON =
-            List.of(
+            words(
                     """
-                    replica profile actor-system join reader activation shutdown-hook status.page
-                    heap.full heap.budget leader.command-size reply-size registry.value-bytes-max
+                    replica profile activation shutdown-hook status.page heap.full heap.budget
                     read-lease sessions.time-to-live sessions.open snapshots.every-entries
-                    outbox.size outbox.call-timeout downing.replica-margin http.allowed-hosts
-                    embedded-postgres.binaries-directory
+                    """);
+
+    /** Sections with the settings of Akka and of PostgreSQL, which their own manuals explain. */
+    private static final List<String> FOREIGN =
+            words(
                     """
-                            .split("\\s+"));
+                    embedded-postgres.settings session-lock.properties chunk-store.properties
+                    journal journal-dispatcher snapshot-store profiles actor-systems akka-defaults
+                    downing.actor coordination.lease.lease-class
+                    """);
 
-    /** The page ends with a table of these, without their values. */
-    private final List<String> others =
-            Pages.found(
-                    "`([a-z.-]+)`(?=[^|\n]* \\| )",
-                    Pages.text(PAGE).split("also contain these")[1]);
+    private final Map<String, String> rows = new LinkedHashMap<>();
 
-    private final Config usual = profile("default");
-    private final Config fast = profile("fast");
+    SettingsPageTest() {
+        for (String module : List.of("node", "api", "http", "persistence")) {
+            read(Pages.text(module + "/src/main/resources/reference.conf"));
+        }
+    }
 
-    private static Config profile(String name) {
-        return RingfenceConfig.load(
-                ConfigFactory.parseMap(Map.of(OURS + "replica", "r1", OURS + "profile", name)));
+    private static List<String> words(String text) {
+        return List.of(text.split("\\s+"));
     }
 
     @Test
-    void theTablesHaveTheDefaultsAndCommentsOfToday() throws IOException {
-        Map<String, String> rows = new LinkedHashMap<>();
-        for (String module : List.of("node", "api", "http", "persistence")) {
-            rows(Pages.text(module + "/src/main/resources/reference.conf"), rows);
-        }
+    void everySettingHasAComment() {
+        assertThat(rows).containsKey("leader.silence");
+        assertThat(rows.values()).hasSizeGreaterThan(70).allMatch(row -> row.endsWith(". |\n"));
+    }
+
+    @Test
+    void theTableHasTheDefaultsAndCommentsOfToday() throws IOException {
         assertThat(rows.keySet()).containsAll(COMMON);
-        String common = String.join("", COMMON.stream().map(rows::remove).toList());
+        String common = String.join("", COMMON.stream().map(rows::get).toList());
         String[] text = Pages.text(PAGE).split(Pattern.quote(HEAD) + "(\\|.*\n)*");
-        String made =
-                text[0] + HEAD + common + text[1] + HEAD + String.join("", rows.values()) + text[2];
+        String made = text[0] + HEAD + common + text[1];
         if (System.getProperty("rewrite") != null) {
             Files.writeString(Pages.ROOT.resolve(PAGE), made);
         }
-        assertThat(Pages.text(PAGE))
-                .contains("(`fast`: 800 ms) | When a leader has sent nothing")
-                .isEqualTo(made);
+        assertThat(Pages.text(PAGE)).isEqualTo(made);
     }
 
-    /** One for each comment, with the settings below it. */
-    private void rows(String reference, Map<String, String> rows) {
+    /** Adds a row for each comment, with the settings below it. */
+    private void read(String reference) {
         Deque<String> blocks = new ArrayDeque<>();
         for (String paragraph :
                 reference.replaceAll("(?m)^( *[^#\\s].*\n)(?= *#)", "$1\n").split("\n\n")) {
@@ -91,15 +93,13 @@ class SettingsPageTest {
         }
     }
 
-    private void add(String assignment, List<String> settings) {
+    private static void add(String assignment, List<String> settings) {
         String[] parts = assignment.split(" = ", 2);
         String path = parts[0].replace("ringfence.profiles.default.", "");
         if (!path.startsWith(OURS)
-                || others.stream().anyMatch(o -> (path + ".").startsWith(OURS + o + "."))) {
+                || FOREIGN.stream().anyMatch(o -> (path + ".").startsWith(OURS + o + "."))) {
             return;
         }
-        String value = parts[1].startsWith("$") ? usual.getString(path) : parts[1];
-        String other = path.equals(parts[0]) ? "" : " (`fast`: " + fast.getString(path) + ")";
-        settings.add("`" + path.substring(OURS.length()) + "` = " + value + other);
+        settings.add("`" + path.substring(OURS.length()) + "` = " + parts[1]);
     }
 }
