@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code /metrics} exports the metrics that the manual, the alerts and the dashboard name. */
 class MetricsHttpTest {
     private static final Path DOCS = Path.of("../docs");
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(ringfence_[a-z_]+)` \\|");
+    private static final Pattern NAME = Pattern.compile("`(ringfence_[a-z_]+)`");
     private static final Pattern FAMILY = Pattern.compile("(?m)^# TYPE ([a-z_]+) ");
     private static final Pattern RATED = Pattern.compile("(?:rate|increase)\\((\\w+)");
 
@@ -112,7 +112,7 @@ class MetricsHttpTest {
 
     @Test
     void exportedAndDocumentedMetricsMatch() throws IOException {
-        Set<String> documented = named(ROW, chapter());
+        Set<String> documented = named(NAME, chapter());
         Set<String> exported = named(FAMILY, text);
         exported.removeIf(name -> !name.startsWith("ringfence_") || name.endsWith("_max"));
         exported.add(AFTER_A_FAILOVER);
