@@ -23,12 +23,12 @@ import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.client.Callbacks;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.GroupBehavior;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.SessionRequester;
 import io.ringfence.api.internal.client.Watches;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.delivery.DeliverySettings;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
@@ -46,7 +46,6 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
-import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
@@ -181,7 +180,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<EntryId>> snapshot(Duration within) {
-        return requester.requestRaw(ClientRequest.Kind.MARK, within);
+        return requester.requestEntry(new Operation.Mark(), within);
     }
 
     @Override
@@ -209,17 +208,17 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     @Override
     @SuppressWarnings("deprecation") // newEpoch calls it
     public CompletionStage<Outcome<EntryId>> promote(Duration within) {
-        return requester.requestRaw(ClientRequest.Kind.PROMOTE, within);
+        return requester.requestEntry(new Operation.Promote(), within);
     }
 
     @Override
     public CompletionStage<Outcome<EntryId>> stepDown(Duration within) {
-        return requester.requestRaw(ClientRequest.Kind.STEP_DOWN, within);
+        return requester.requestEntry(new Operation.StepDown(), within);
     }
 
     @Override
     public CompletionStage<Outcome<EntryId>> activate(Duration within) {
-        if (!shared.isPartition()) return requester.requestRaw(ClientRequest.Kind.ACTIVATE, within);
+        if (!shared.isPartition()) return requester.requestEntry(new Operation.Activate(), within);
         return Requester.rejected(
                 new Rejection.BadRequest(
                         "a release is activated for all partitions at once: name the group, and no"
@@ -228,22 +227,19 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     @Override
     public CompletionStage<Outcome<Members>> members(Duration within) {
-        return membersRequest(ClientRequest.Kind.MEMBERS, Payload.EMPTY, within);
+        return membersRequest(new Operation.Members(), within);
     }
 
     @Override
     public CompletionStage<Outcome<Members>> change(
             MemberChange change, Optional<EntryId> ifAt, Duration within) {
-        Payload payload = MembersFormat.encode(change, ifAt);
+        Operation operation = new Operation.ChangeMembers(MembersFormat.encode(change, ifAt));
         Deadline deadline = Deadline.after(within);
         Function<Optional<Rejection>, CompletionStage<Outcome<Members>>> send =
                 why ->
                         why.isPresent()
                                 ? Requester.rejected(why.get())
-                                : membersRequest(
-                                        ClientRequest.Kind.CHANGE_MEMBERS,
-                                        payload,
-                                        deadline.left());
+                                : membersRequest(operation, deadline.left());
         return Callbacks.detached(guard.whyNot(change, within).thenCompose(send));
     }
 
@@ -259,10 +255,9 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         return new RunningReplica<>(shared, this, actor, refs, requester);
     }
 
-    private CompletionStage<Outcome<Members>> membersRequest(
-            ClientRequest.Kind kind, Payload payload, Duration within) {
+    private CompletionStage<Outcome<Members>> membersRequest(Operation operation, Duration within) {
         return requester
-                .requestRaw(kind, payload, within)
+                .send(operation, within)
                 .thenApply(outcome -> Requester.mapped(outcome, MembersFormat::members));
     }
 

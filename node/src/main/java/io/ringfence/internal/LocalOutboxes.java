@@ -10,9 +10,9 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.client.Callbacks;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.DeliverySettings;
@@ -226,8 +226,6 @@ final class LocalOutboxes<C, R> {
     }
 
     private CompletionStage<Outcome<EntryId>> send(Payload request, Deadline end) {
-        return requester
-                .requestRaw(ClientRequest.Kind.ACKNOWLEDGE, request, end.left())
-                .thenApply(Requester::entry);
+        return requester.requestEntry(new Operation.Acknowledge(request), end.left());
     }
 }

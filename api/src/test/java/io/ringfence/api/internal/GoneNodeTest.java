@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
@@ -22,16 +21,16 @@ class GoneNodeTest {
             ClientWire.Connected here = new ClientWire.Connected(first.getRef(), true, true);
             ActorRef<ClientWire.ToService> service = member.connecting().replyTo();
             service.tell(here);
-            CompletableFuture<Outcome<Payload>> lost = member.ask(ClientRequest.Kind.COMMAND);
-            first.expectMessageClass(ClientWire.PlainRequest.class);
+            CompletableFuture<Outcome<Payload>> lost = member.ask(HostingMember.COMMAND);
+            first.expectMessageClass(ClientWire.Request.class);
             first.stop();
             // The service has noticed.
             assertThat(lost.join()).isInstanceOf(Outcome.Unknown.class);
-            CompletableFuture<Outcome<Payload>> outcome = member.ask(ClientRequest.Kind.COMMAND);
+            CompletableFuture<Outcome<Payload>> outcome = member.ask(HostingMember.COMMAND);
             service.tell(here);
             service.tell(new ClientWire.Connected(second.getRef(), true, true));
 
-            long id = second.expectMessageClass(ClientWire.PlainRequest.class).id();
+            long id = second.expectMessageClass(ClientWire.Request.class).id();
             Outcome<Payload> done = new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
             service.tell(new ClientWire.Response(id, done));
             assertThat(outcome.join()).isEqualTo(done);
@@ -46,8 +45,8 @@ class GoneNodeTest {
             member.connecting()
                     .replyTo()
                     .tell(new ClientWire.Connected(gateway.getRef(), true, true));
-            member.ask(ClientRequest.Kind.COMMAND);
-            gateway.expectMessageClass(ClientWire.PlainRequest.class);
+            member.ask(HostingMember.COMMAND);
+            gateway.expectMessageClass(ClientWire.Request.class);
         }
     }
 }

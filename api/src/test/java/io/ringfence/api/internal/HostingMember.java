@@ -14,12 +14,14 @@ import io.ringfence.api.internal.client.ClientActor;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** A cluster member with a service on it. The test plays the group's gateway. */
 final class HostingMember implements AutoCloseable {
+    static final Operation COMMAND = new Operation.Command(Payload.EMPTY);
     private static final String GROUP = "g";
 
     /** Stops at once, without leaving its cluster. */
@@ -87,12 +89,11 @@ final class HostingMember implements AutoCloseable {
         return kit.createTestProbe();
     }
 
-    CompletableFuture<Outcome<Payload>> ask(ClientRequest.Kind kind) {
+    CompletableFuture<Outcome<Payload>> ask(Operation operation) {
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         service.tell(
                 new ClientActor.Send(
-                        new ClientRequest(
-                                kind, Payload.EMPTY, Duration.ofDays(1), outcome::complete)));
+                        new ClientRequest(operation, Duration.ofDays(1), outcome::complete)));
         return outcome;
     }
 

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
@@ -42,8 +43,8 @@ class SuspectedNodeTest {
 
     @Test
     void aCommandAtAnUnresponsiveSuspectIsUnknown() {
-        CompletableFuture<Outcome<Payload>> write = member.ask(ClientRequest.Kind.COMMAND);
-        gateway.expectMessageClass(ClientWire.PlainRequest.class);
+        CompletableFuture<Outcome<Payload>> write = member.ask(HostingMember.COMMAND);
+        gateway.expectMessageClass(ClientWire.Request.class);
         suspect();
         assertThat(write.join())
                 .isEqualTo(
@@ -53,12 +54,12 @@ class SuspectedNodeTest {
 
     @Test
     void aSuspectThatIsAliveCompletesItsRequests() {
-        CompletableFuture<Outcome<Payload>> write = member.ask(ClientRequest.Kind.COMMAND);
-        long id = gateway.expectMessageClass(ClientWire.PlainRequest.class).id();
+        CompletableFuture<Outcome<Payload>> write = member.ask(HostingMember.COMMAND);
+        long id = gateway.expectMessageClass(ClientWire.Request.class).id();
         suspect().tell(new ClientWire.Connected(gateway.getRef(), true, false));
         // The next request goes to that node again.
-        member.ask(ClientRequest.Kind.COMMAND);
-        gateway.expectMessageClass(ClientWire.PlainRequest.class);
+        member.ask(HostingMember.COMMAND);
+        gateway.expectMessageClass(ClientWire.Request.class);
         Outcome<Payload> done = new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
         service.tell(new ClientWire.Response(id, done));
         assertThat(write.join()).isEqualTo(done);
@@ -66,14 +67,14 @@ class SuspectedNodeTest {
 
     @Test
     void aReadGoesToTheNextNodeAtOnce() {
-        member.ask(ClientRequest.Kind.QUERY);
-        long id = gateway.expectMessageClass(ClientWire.PlainRequest.class).id();
+        member.ask(new Operation.Query(Payload.EMPTY, Consistency.LINEARIZABLE));
+        long id = gateway.expectMessageClass(ClientWire.Request.class).id();
         ActorRef<ClientWire.ToService> answer = suspect();
         // A message that the node sent before it exited does not prove that it is alive.
         service.tell(new ClientWire.Connected(gateway.getRef(), true, true));
         TestProbe<ClientWire.ToNode> next = member.gateway();
         answer.tell(new ClientWire.Connected(next.getRef(), true, false));
-        assertThat(next.expectMessageClass(ClientWire.PlainRequest.class).id()).isEqualTo(id);
+        assertThat(next.expectMessageClass(ClientWire.Request.class).id()).isEqualTo(id);
         gateway.expectNoMessage(Duration.ofMillis(100));
     }
 

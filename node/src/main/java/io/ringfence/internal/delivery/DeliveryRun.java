@@ -1,8 +1,8 @@
 package io.ringfence.internal.delivery;
 
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.persistence.codec.EffectsCodec;
@@ -46,8 +46,8 @@ public final class DeliveryRun {
     /** Changes an outbox of this group, and decides the command in the same entry. */
     public CompletionStage<Outcome<Payload>> acknowledge(
             Acknowledgement what, Optional<Payload> command) {
-        return requester.requestRaw(
-                ClientRequest.Kind.ACKNOWLEDGE, EffectsCodec.encode(what, command), timeout);
+        return requester.send(
+                new Operation.Acknowledge(EffectsCodec.encode(what, command)), timeout);
     }
 
     /**
@@ -55,7 +55,7 @@ public final class DeliveryRun {
      * take the progress of its successor for a gap.
      */
     public CompletionStage<Outcome<Payload>> confirmEpoch() {
-        return requester.requestRaw(ClientRequest.Kind.MEMBERS, Payload.EMPTY, timeout);
+        return requester.send(new Operation.Members(), timeout);
     }
 
     /**

@@ -14,6 +14,7 @@ import akka.cluster.ClusterEvent;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.Backlogs;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -26,8 +27,6 @@ import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.LeaderMessage.Answered;
 import io.ringfence.internal.message.LeaderMessage.Batch;
-import io.ringfence.internal.message.LeaderMessage.ChangeMembers;
-import io.ringfence.internal.message.LeaderMessage.Confirm;
 import io.ringfence.internal.message.LeaderMessage.DrainTimeout;
 import io.ringfence.internal.message.LeaderMessage.FlushPending;
 import io.ringfence.internal.message.LeaderMessage.LocalReplicaFailed;
@@ -35,16 +34,11 @@ import io.ringfence.internal.message.LeaderMessage.Membership;
 import io.ringfence.internal.message.LeaderMessage.MembershipChanged;
 import io.ringfence.internal.message.LeaderMessage.Move;
 import io.ringfence.internal.message.LeaderMessage.NothingFollows;
-import io.ringfence.internal.message.LeaderMessage.OpenSession;
-import io.ringfence.internal.message.LeaderMessage.Promote;
-import io.ringfence.internal.message.LeaderMessage.Query;
 import io.ringfence.internal.message.LeaderMessage.QueryAnswered;
+import io.ringfence.internal.message.LeaderMessage.Request;
 import io.ringfence.internal.message.LeaderMessage.Results;
 import io.ringfence.internal.message.LeaderMessage.StateTaken;
-import io.ringfence.internal.message.LeaderMessage.StepDown;
 import io.ringfence.internal.message.LeaderMessage.Stop;
-import io.ringfence.internal.message.LeaderMessage.Submit;
-import io.ringfence.internal.message.LeaderMessage.TakeSnapshot;
 import io.ringfence.internal.message.LeaderMessage.Wake;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -186,16 +180,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 .onMessage(Answered.class, m -> decide(m.answer()))
                 .onMessage(Results.class, this::onResults)
                 .onMessage(LeaderMessage.Turn.class, m -> decide(pacing.onTurn()))
-                .onMessage(Submit.class, this::take)
-                .onMessage(OpenSession.class, this::take)
-                .onMessage(TakeSnapshot.class, this::take)
-                .onMessage(LeaderMessage.Activate.class, this::take)
-                .onMessage(ChangeMembers.class, this::take)
-                .onMessage(LeaderMessage.Acknowledge.class, this::take)
-                .onMessage(Promote.class, this::onPromote)
-                .onMessage(StepDown.class, this::onStepDown)
-                .onMessage(Query.class, this::take)
-                .onMessage(Confirm.class, this::take)
+                .onMessage(Request.class, this::onRequest)
                 .onMessage(QueryAnswered.class, this::onQueryAnswered)
                 .onMessage(Batch.class, this::onBatch)
                 .onMessage(LocalReplicaFailed.class, m -> onLocalReplicaFailed(m.failure()))
@@ -329,27 +314,30 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         shared.members().removal().map(GroupActorMessage.Removed::new).ifPresent(group::tell);
     }
 
-    private Behavior<LeaderMessage> take(LeaderMessage request) {
-        return take(List.of(request));
+    private Behavior<LeaderMessage> onRequest(Request m) {
+        if (m.operation() instanceof Operation.Promote) return onPromote(m);
+        if (m.operation() instanceof Operation.StepDown) return onStepDown(m);
+        return take(List.of(m));
     }
 
     private Behavior<LeaderMessage> onBatch(Batch m) {
-        Optional<Requests.Caller> first = Requests.Caller.of(m.requests().get(0));
-        if (m.acceptsBatchedResponses()) {
-            first.map(Requests.Caller::replyTo).ifPresent(responses::enableBatching);
-        }
+        if (m.acceptsBatchedResponses()) responses.enableBatching(m.requests().get(0).replyTo());
         return take(m.requests());
     }
 
     /** Numbers the requests, and passes them to the rules. */
-    private Behavior<LeaderMessage> take(List<LeaderMessage> all) {
+    private Behavior<LeaderMessage> take(List<Request> all) {
         List<Message> messages = new ArrayList<>(all.size());
-        for (LeaderMessage request : all) {
-            Optional<Requests.Caller> caller = Requests.Caller.of(request);
-            if (caller.isEmpty()) getContext().getSelf().tell(request);
-            else if (drain.started()) rejectNotServing(caller.get());
-            else if (admits(request, caller.get())) {
-                messages.add(requests.register(request, caller.get(), shared));
+        for (Request request : all) {
+            Operation operation = request.operation();
+            Requests.Caller caller = new Requests.Caller(request.id(), request.replyTo());
+            if (operation instanceof Operation.Promote || operation instanceof Operation.StepDown) {
+                // These end the epoch, so they wait until the rest of the batch is decided.
+                getContext().getSelf().tell(request);
+            } else if (drain.started()) {
+                rejectNotServing(caller);
+            } else if (admits(operation, caller)) {
+                messages.add(requests.register(operation, caller, shared));
             }
         }
         if (messages.isEmpty()) return flushOrStop();
@@ -357,11 +345,11 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     }
 
     /** Rejects the request, and returns false, if the sessions have no room for its reply. */
-    private boolean admits(LeaderMessage request, Requests.Caller caller) {
+    private boolean admits(Operation operation, Requests.Caller caller) {
         Sessions sessions = shared.decisions().applied().sessions();
         if (sessions.isEmpty() || !(state.serving() instanceof ServingState.Serving)) return true;
         Optional<Rejection> full =
-                SessionMemory.rejection(request, sessions, shared.budget().stateBytes());
+                SessionMemory.rejection(operation, sessions, shared.budget().stateBytes());
         if (full.isPresent()) responses.add(caller, new Outcome.Rejected<>(full.get()));
         return full.isEmpty();
     }
@@ -378,13 +366,13 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         for (EntryId session :
                 SessionMemory.toClose(
                         applied.sessions(), applied.steadyMillis(), steadyMillis, bytesMax)) {
-            Payload id = SessionFormat.encode(session);
-            getContext().getSelf().tell(new Query(0, id, false, true, nobody));
+            Operation close = new Operation.CloseSession(SessionFormat.encode(session));
+            getContext().getSelf().tell(new Request(0, nobody, close));
         }
     }
 
     /** The response is sent when the new epoch is published as {@code Serving}. */
-    private Behavior<LeaderMessage> onPromote(Promote m) {
+    private Behavior<LeaderMessage> onPromote(Request m) {
         Requests.Caller caller = new Requests.Caller(m.id(), m.replyTo());
         if (drain.started() || shared.published().fence().isEmpty()) {
             return rejectNotServing(caller);
@@ -394,7 +382,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return onWake();
     }
 
-    private Behavior<LeaderMessage> onStepDown(StepDown m) {
+    private Behavior<LeaderMessage> onStepDown(Request m) {
         Requests.Caller caller = new Requests.Caller(m.id(), m.replyTo());
         Optional<EntryId> fence = shared.published().fence();
         if (drain.started() || fence.isEmpty()) return rejectNotServing(caller);

@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -111,9 +112,10 @@ public final class LeaderWarmup extends AbstractBehavior<Object> {
         return this;
     }
 
-    private LeaderMessage submit(long id) {
+    private LeaderMessage.Request submit(long id) {
         ActorRef<RouterMessage> router = getContext().getSelf().narrow();
-        return new LeaderMessage.Submit(id, Payload.utf8("command"), Optional.empty(), router);
+        return new LeaderMessage.Request(
+                id, router, new Operation.Command(Payload.utf8("command")));
     }
 
     private Behavior<Object> onSettled(RouterMessage.SettledAll m) {

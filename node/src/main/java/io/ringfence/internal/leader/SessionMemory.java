@@ -1,6 +1,6 @@
 package io.ringfence.internal.leader;
 
-import io.ringfence.internal.message.LeaderMessage;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Rejection;
@@ -26,12 +26,14 @@ final class SessionMemory {
     private SessionMemory() {}
 
     /** At the limit, only retries and commands that acknowledge enough replies pass. */
-    static Optional<Rejection> rejection(LeaderMessage request, Sessions sessions, long bytesMax) {
+    static Optional<Rejection> rejection(Operation operation, Sessions sessions, long bytesMax) {
         if (sessions.bytes() < bytesMax) return Optional.empty();
         boolean adds =
-                request instanceof LeaderMessage.Submit m
-                        ? m.session().filter(command -> adds(command, sessions)).isPresent()
-                        : request instanceof LeaderMessage.OpenSession;
+                operation instanceof Operation.OpenSession
+                        || operation
+                                .session()
+                                .filter(command -> adds(command, sessions))
+                                .isPresent();
         if (!adds) return Optional.empty();
         String reason =
                 ("the sessions remember %d bytes of replies, and the limit is %d bytes"

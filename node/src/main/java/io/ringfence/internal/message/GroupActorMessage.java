@@ -3,6 +3,7 @@ package io.ringfence.internal.message;
 import akka.actor.typed.ActorRef;
 import akka.cluster.Member;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Term;
 import java.util.ArrayList;
@@ -63,7 +64,8 @@ public interface GroupActorMessage {
         public void takeAll(List<ClientRequest> requests) {
             List<ClientRequest> routed = new ArrayList<>(requests.size());
             for (ClientRequest each : requests) {
-                if (each.kind() == ClientRequest.Kind.WATCH || each.consistency().isByReplica()) {
+                Operation operation = each.operation();
+                if (operation instanceof Operation.Watch || operation.consistency().isByReplica()) {
                     take(each, Runnable::run);
                 } else routed.add(each);
             }
@@ -72,9 +74,9 @@ public interface GroupActorMessage {
 
         /** {@code afterOutcomes} runs a task after the client has received its earlier outcomes. */
         public void take(ClientRequest request, Executor afterOutcomes) {
-            if (request.kind() == ClientRequest.Kind.WATCH) {
+            if (request.operation() instanceof Operation.Watch) {
                 watchers.tell(new WatchersMessage.Take(request, afterOutcomes));
-            } else if (request.consistency().isByReplica()) {
+            } else if (request.operation().consistency().isByReplica()) {
                 reader.tell(new ReaderMessage.Take(request));
             } else router.tell(new RouterMessage.Take(request));
         }

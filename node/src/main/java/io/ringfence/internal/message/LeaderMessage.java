@@ -3,12 +3,11 @@ package io.ringfence.internal.message;
 import akka.actor.typed.ActorRef;
 import akka.cluster.ClusterEvent;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Failure;
-import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
@@ -19,68 +18,9 @@ public interface LeaderMessage {
     /** A replica's response. */
     record Answered(Response answer) implements LeaderMessage, Wire {}
 
-    /** Append this command, with or without a session, and report its outcome. */
-    record Submit(
-            long id,
-            Payload command,
-            Optional<InSession> session,
-            ActorRef<RouterMessage> replyTo,
-            Metadata metadata)
-            implements LeaderMessage, Wire {
-        public Submit(
-                long id,
-                Payload command,
-                Optional<InSession> session,
-                ActorRef<RouterMessage> replyTo) {
-            this(id, command, session, replyTo, Metadata.NONE);
-        }
-    }
-
-    record OpenSession(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
-
-    /** Have every replica take a snapshot at the same entry, and return that entry. */
-    record TakeSnapshot(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
-
-    /** Activate the release that all members run, and return an entry at which it is active. */
-    record Activate(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
-
-    /** Start a new epoch, and return its no-op entry. */
-    record Promote(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
-
-    /**
-     * Change the membership, and return the members.
-     *
-     * @param change encoded by {@link MembersFormat}; empty to only read the members
-     */
-    record ChangeMembers(long id, Payload change, ActorRef<RouterMessage> replyTo)
+    /** The {@code id} is the router's number for the request. */
+    record Request(long id, ActorRef<RouterMessage> replyTo, Operation operation)
             implements LeaderMessage, Wire {}
-
-    /** Acknowledge events of an outbox; {@code EffectsCodec} encodes the request. */
-    record Acknowledge(long id, Payload request, ActorRef<RouterMessage> replyTo)
-            implements LeaderMessage, Wire {}
-
-    /** Transfer leadership to another node. The response is sent when the transfer starts. */
-    record StepDown(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
-
-    /**
-     * Answer this query from an up-to-date state, by the read lease if that is allowed.
-     *
-     * @param closes whether the payload is a session to close, instead of a query
-     */
-    record Query(
-            long id,
-            Payload query,
-            boolean byLease,
-            boolean closes,
-            ActorRef<RouterMessage> replyTo)
-            implements LeaderMessage, Wire {
-        public Query(long id, Payload query, boolean byLease, ActorRef<RouterMessage> replyTo) {
-            this(id, query, byLease, false, replyTo);
-        }
-    }
-
-    /** Confirm leadership, and return the commit index (Raft's ReadIndex). */
-    record Confirm(long id, ActorRef<RouterMessage> replyTo) implements LeaderMessage, Wire {}
 
     /**
      * Requests that were waiting at one node, in order.
@@ -88,9 +28,9 @@ public interface LeaderMessage {
      * @param acceptsBatchedResponses whether the router accepts batched responses; earlier releases
      *     do not
      */
-    record Batch(List<LeaderMessage> requests, boolean acceptsBatchedResponses)
+    record Batch(List<Request> requests, boolean acceptsBatchedResponses)
             implements LeaderMessage, Wire {
-        public Batch(List<LeaderMessage> requests) {
+        public Batch(List<Request> requests) {
             this(requests, true);
         }
     }

@@ -2,19 +2,10 @@ package io.ringfence.internal.message;
 
 /** A message between nodes. {@link WireSerializer} has a format for each. */
 sealed interface Wire
-        permits LeaderMessage.Acknowledge,
-                LeaderMessage.Activate,
-                LeaderMessage.Answered,
+        permits LeaderMessage.Answered,
                 LeaderMessage.Batch,
-                LeaderMessage.ChangeMembers,
-                LeaderMessage.Confirm,
-                LeaderMessage.OpenSession,
-                LeaderMessage.TakeSnapshot,
                 LeaderMessage.NothingFollows,
-                LeaderMessage.Promote,
-                LeaderMessage.Query,
-                LeaderMessage.StepDown,
-                LeaderMessage.Submit,
+                LeaderMessage.Request,
                 ReplicaMessage.Deliver,
                 ReplicaMessage.DeliverChunk,
                 RouterMessage.ServingChanged,

@@ -3,26 +3,28 @@ package io.ringfence.internal.message;
 import static java.util.Map.entry;
 
 import akka.actor.ExtendedActorSystem;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.internal.client.RequestBatches;
 import io.ringfence.api.internal.wire.Manifests;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.OutcomeFormat;
 import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.api.internal.wire.RefText;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.message.LeaderMessage.Answered;
+import io.ringfence.internal.message.LeaderMessage.Request;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.persistence.CorruptRecord;
 import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.persistence.codec.FormatVersion;
 import io.ringfence.persistence.codec.MessageCodec;
-import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
@@ -30,6 +32,7 @@ import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -46,18 +49,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
     private static final Map<Class<? extends Wire>, String> MANIFESTS =
             Map.ofEntries(
                     entry(Answered.class, "W1:Answered"),
-                    entry(LeaderMessage.Acknowledge.class, "W1:Acknowledge"),
-                    entry(LeaderMessage.Activate.class, "W1:Activate"),
                     entry(LeaderMessage.Batch.class, "W1:Bundle"),
-                    entry(LeaderMessage.ChangeMembers.class, "W1:ChangeMembers"),
-                    entry(LeaderMessage.Confirm.class, "W1:Confirm"),
-                    entry(LeaderMessage.OpenSession.class, "W1:OpenSession"),
-                    entry(LeaderMessage.TakeSnapshot.class, "W1:Mark"),
                     entry(LeaderMessage.NothingFollows.class, "W1:NothingFollows"),
-                    entry(LeaderMessage.Promote.class, "W1:Promote"),
-                    entry(LeaderMessage.Query.class, "W1:Query"),
-                    entry(LeaderMessage.StepDown.class, "W1:StepDown"),
-                    entry(LeaderMessage.Submit.class, "W1:Submit"),
                     entry(ReplicaMessage.Deliver.class, "W1:Deliver"),
                     entry(ReplicaMessage.DeliverChunk.class, "W1:Hand"),
                     entry(RouterMessage.ServingChanged.class, "W1:ServingChanged"),
@@ -70,6 +63,22 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     entry(LeaderManagerMessage.TakeOver.class, "W1:TakeOver"),
                     entry(LeaderManagerMessage.Transfer.class, "W1:Transfer"),
                     entry(LeaderManagerMessage.Transferred.class, "W1:Transferred"));
+
+    /** The operations that a leader serves. Earlier releases know two of them under other names. */
+    private static final Map<Class<? extends Operation>, String> OPERATIONS =
+            Map.ofEntries(
+                    entry(Operation.Acknowledge.class, "W1:Acknowledge"),
+                    entry(Operation.Activate.class, "W1:Activate"),
+                    entry(Operation.ChangeMembers.class, "W1:ChangeMembers"),
+                    entry(Operation.CloseSession.class, "W1:Query"),
+                    entry(Operation.Command.class, "W1:Submit"),
+                    entry(Operation.Confirm.class, "W1:Confirm"),
+                    entry(Operation.Mark.class, "W1:Mark"),
+                    entry(Operation.Members.class, "W1:ChangeMembers"),
+                    entry(Operation.OpenSession.class, "W1:OpenSession"),
+                    entry(Operation.Promote.class, "W1:Promote"),
+                    entry(Operation.Query.class, "W1:Query"),
+                    entry(Operation.StepDown.class, "W1:StepDown"));
 
     /** A separate manifest, because a release without sessions would apply every retry. */
     private static final String IN_SESSION = "W1:SubmitInSession";
@@ -88,8 +97,10 @@ public final class WireSerializer extends SerializerWithStringManifest {
 
     @Override
     public String manifest(Object message) {
-        boolean inSession = message instanceof LeaderMessage.Submit m && m.session().isPresent();
-        if (inSession) return IN_SESSION;
+        if (message instanceof Request m) {
+            boolean inSession = m.operation().session().isPresent();
+            return inSession ? IN_SESSION : Manifests.of(OPERATIONS, m.operation());
+        }
         return FormatVersion.manifest(Manifests.of(MANIFESTS, message), version(message));
     }
 
@@ -106,32 +117,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
         if (message instanceof ReplicaMessage.DeliverChunk m) {
             return MessageCodec.encode(m.snapshotChunkMessage());
         }
-        if (message instanceof LeaderMessage.Submit m) {
-            return m.session().map(session -> record(m, session)).orElseGet(() -> record(m));
-        }
-        if (message instanceof LeaderMessage.ChangeMembers m) {
-            return request(m.id(), m.change(), m.replyTo()).toByteArray();
-        }
-        if (message instanceof LeaderMessage.Acknowledge m) {
-            return request(m.id(), m.request(), m.replyTo()).toByteArray();
-        }
-        if (message instanceof LeaderMessage.OpenSession m) return order(m.id(), m.replyTo());
-        if (message instanceof LeaderMessage.TakeSnapshot m) return order(m.id(), m.replyTo());
-        if (message instanceof LeaderMessage.Activate m) return order(m.id(), m.replyTo());
-        if (message instanceof LeaderMessage.Promote m) return order(m.id(), m.replyTo());
-        if (message instanceof LeaderMessage.StepDown m) return order(m.id(), m.replyTo());
-        if (message instanceof LeaderMessage.Confirm m) return order(m.id(), m.replyTo());
-        if (message instanceof LeaderMessage.Query m) {
-            WireProto.Request request = request(m.id(), m.query(), m.replyTo());
-            boolean plain = !m.byLease() && !m.closes();
-            return plain
-                    ? request.toByteArray()
-                    : request.toBuilder()
-                            .setByLease(m.byLease())
-                            .setCloses(m.closes())
-                            .build()
-                            .toByteArray();
-        }
+        if (message instanceof Request m) return builder(m).build().toByteArray();
         if (message instanceof LeaderMessage.Batch m) {
             return RequestBatches.encode(m.requests(), m.acceptsBatchedResponses(), this);
         }
@@ -201,26 +187,19 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     "W7:Deliver" ->
                     deliver(WireProto.Deliver.parseFrom(bytes));
             case "W1:Hand" -> deliverChunk(MessageCodec.decode(bytes));
-            case "W1:Submit" -> submit(WireProto.Request.parseFrom(bytes));
-            case IN_SESSION -> submit(WireProto.SessionRequest.parseFrom(bytes));
-            case "W1:ChangeMembers" -> changeMembers(WireProto.Request.parseFrom(bytes));
-            case "W1:Acknowledge" -> acknowledge(WireProto.Request.parseFrom(bytes));
-            case "W1:OpenSession" ->
-                    order(WireProto.Order.parseFrom(bytes), LeaderMessage.OpenSession::new);
-            case "W1:Mark" ->
-                    order(WireProto.Order.parseFrom(bytes), LeaderMessage.TakeSnapshot::new);
-            case "W1:Activate" ->
-                    order(WireProto.Order.parseFrom(bytes), LeaderMessage.Activate::new);
-            case "W1:Promote" ->
-                    order(WireProto.Order.parseFrom(bytes), LeaderMessage.Promote::new);
-            case "W1:StepDown" ->
-                    order(WireProto.Order.parseFrom(bytes), LeaderMessage.StepDown::new);
-            case "W1:Confirm" ->
-                    order(WireProto.Order.parseFrom(bytes), LeaderMessage.Confirm::new);
-            case "W1:Query" -> query(WireProto.Request.parseFrom(bytes));
+            case "W1:Submit" -> request(bytes, WireSerializer::command);
+            case IN_SESSION -> request(WireProto.SessionRequest.parseFrom(bytes));
+            case "W1:Query" -> request(bytes, WireSerializer::queryOrClose);
+            case "W1:ChangeMembers" -> request(bytes, WireSerializer::readOrChangeMembers);
+            case "W1:Acknowledge" -> request(bytes, WireSerializer::acknowledge);
+            case "W1:OpenSession" -> order(bytes, new Operation.OpenSession());
+            case "W1:Mark" -> order(bytes, new Operation.Mark());
+            case "W1:Activate" -> order(bytes, new Operation.Activate());
+            case "W1:Promote" -> order(bytes, new Operation.Promote());
+            case "W1:StepDown" -> order(bytes, new Operation.StepDown());
+            case "W1:Confirm" -> order(bytes, new Operation.Confirm());
             case "W1:Bundle" ->
-                    RequestBatches.decode(
-                            bytes, this, LeaderMessage.class, LeaderMessage.Batch::new);
+                    RequestBatches.decode(bytes, this, Request.class, LeaderMessage.Batch::new);
             case "W1:NothingFollows" -> nothingFollows(WireProto.NothingFollows.parseFrom(bytes));
             case "W1:Settled" -> settled(WireProto.Settled.parseFrom(bytes));
             case "W1:SettledAll" -> settled(WireProto.SettledAll.parseFrom(bytes));
@@ -267,88 +246,85 @@ public final class WireSerializer extends SerializerWithStringManifest {
         return new ReplicaMessage.Deliver(refs.ref(record.getLeader()), message);
     }
 
-    private WireProto.Request request(long id, Payload payload, ActorRef<RouterMessage> replyTo) {
+    private MessageLite.Builder builder(Request m) {
+        Operation operation = m.operation();
+        if (operation instanceof Operation.Command command) {
+            List<String> metadata = command.metadata().pairs();
+            if (command.session().isEmpty()) return withPayload(m).addAllMetadata(metadata);
+            return WireProto.SessionRequest.newBuilder()
+                    .setId(m.id())
+                    .setPayload(ProtoValues.bytes(command.payload()))
+                    .setSession(SessionFormat.encode(command.session().get()))
+                    .addAllMetadata(metadata)
+                    .setReplyTo(refs.text(m.replyTo()));
+        }
+        if (operation instanceof Operation.Query query) {
+            return query.consistency().isByLease()
+                    ? withPayload(m).setByLease(true)
+                    : withPayload(m);
+        }
+        if (operation instanceof Operation.CloseSession) {
+            return withPayload(m).setByLease(false).setCloses(true);
+        }
+        if (operation.isAboutMembers() || operation instanceof Operation.Acknowledge) {
+            return withPayload(m);
+        }
+        return WireProto.Order.newBuilder().setId(m.id()).setReplyTo(refs.text(m.replyTo()));
+    }
+
+    private WireProto.Request.Builder withPayload(Request m) {
         return WireProto.Request.newBuilder()
-                .setId(id)
-                .setPayload(ProtoValues.bytes(payload))
-                .setReplyTo(refs.text(replyTo))
-                .build();
-    }
-
-    private LeaderMessage.Submit submit(WireProto.Request r) {
-        ProtoValues.present(r.hasId() && r.hasPayload() && r.hasReplyTo());
-        return new LeaderMessage.Submit(
-                r.getId(),
-                ProtoValues.payload(r.getPayload()),
-                Optional.empty(),
-                refs.ref(r.getReplyTo()),
-                Metadata.ofPairs(r.getMetadataList()));
-    }
-
-    private LeaderMessage.ChangeMembers changeMembers(WireProto.Request r) {
-        ProtoValues.present(r.hasId() && r.hasPayload() && r.hasReplyTo());
-        Payload change = ProtoValues.payload(r.getPayload());
-        // Rejected here, because an undecodable request would crash the leader.
-        if (change.size() > 0) MembersFormat.change(r.getId(), change);
-        return new LeaderMessage.ChangeMembers(r.getId(), change, refs.ref(r.getReplyTo()));
-    }
-
-    private LeaderMessage.Acknowledge acknowledge(WireProto.Request r) {
-        ProtoValues.present(r.hasId() && r.hasPayload() && r.hasReplyTo());
-        Payload request = ProtoValues.payload(r.getPayload());
-        // Rejected here, because an undecodable request would crash the leader.
-        EffectsCodec.acknowledge(r.getId(), request);
-        return new LeaderMessage.Acknowledge(r.getId(), request, refs.ref(r.getReplyTo()));
-    }
-
-    private byte[] record(LeaderMessage.Submit m) {
-        WireProto.Request plain = request(m.id(), m.command(), m.replyTo());
-        if (m.metadata().isEmpty()) return plain.toByteArray();
-        return plain.toBuilder().addAllMetadata(m.metadata().pairs()).build().toByteArray();
-    }
-
-    private byte[] record(LeaderMessage.Submit m, InSession session) {
-        return WireProto.SessionRequest.newBuilder()
                 .setId(m.id())
-                .setPayload(ProtoValues.bytes(m.command()))
-                .setSession(SessionFormat.encode(session))
-                .addAllMetadata(m.metadata().pairs())
-                .setReplyTo(refs.text(m.replyTo()))
-                .build()
-                .toByteArray();
+                .setPayload(ProtoValues.bytes(m.operation().payload()))
+                .setReplyTo(refs.text(m.replyTo()));
     }
 
-    private LeaderMessage.Submit submit(WireProto.SessionRequest r) {
-        ProtoValues.present(r.hasId() && r.hasPayload() && r.hasSession() && r.hasReplyTo());
-        return new LeaderMessage.Submit(
-                r.getId(),
-                ProtoValues.payload(r.getPayload()),
-                Optional.of(SessionFormat.inSession(r.getSession())),
-                refs.ref(r.getReplyTo()),
-                Metadata.ofPairs(r.getMetadataList()));
-    }
-
-    private byte[] order(long id, ActorRef<RouterMessage> replyTo) {
-        return WireProto.Order.newBuilder()
-                .setId(id)
-                .setReplyTo(refs.text(replyTo))
-                .build()
-                .toByteArray();
-    }
-
-    private <T> T order(WireProto.Order r, BiFunction<Long, ActorRef<RouterMessage>, T> kind) {
+    private Request order(byte[] bytes, Operation operation) throws InvalidProtocolBufferException {
+        WireProto.Order r = WireProto.Order.parseFrom(bytes);
         ProtoValues.present(r.hasId() && r.hasReplyTo());
-        return kind.apply(r.getId(), refs.ref(r.getReplyTo()));
+        return new Request(r.getId(), refs.ref(r.getReplyTo()), operation);
     }
 
-    private LeaderMessage.Query query(WireProto.Request r) {
+    private Request request(WireProto.SessionRequest r) {
+        ProtoValues.present(r.hasId() && r.hasPayload() && r.hasSession() && r.hasReplyTo());
+        Operation command =
+                new Operation.Command(
+                        ProtoValues.payload(r.getPayload()),
+                        Optional.of(SessionFormat.inSession(r.getSession())),
+                        Metadata.ofPairs(r.getMetadataList()));
+        return new Request(r.getId(), refs.ref(r.getReplyTo()), command);
+    }
+
+    private Request request(byte[] bytes, BiFunction<WireProto.Request, Payload, Operation> reading)
+            throws InvalidProtocolBufferException {
+        WireProto.Request r = WireProto.Request.parseFrom(bytes);
         ProtoValues.present(r.hasId() && r.hasPayload() && r.hasReplyTo());
-        return new LeaderMessage.Query(
-                r.getId(),
-                ProtoValues.payload(r.getPayload()),
-                r.getByLease(),
-                r.getCloses(),
-                refs.ref(r.getReplyTo()));
+        Operation operation = reading.apply(r, ProtoValues.payload(r.getPayload()));
+        return new Request(r.getId(), refs.ref(r.getReplyTo()), operation);
+    }
+
+    private static Operation command(WireProto.Request r, Payload payload) {
+        return new Operation.Command(
+                payload, Optional.empty(), Metadata.ofPairs(r.getMetadataList()));
+    }
+
+    private static Operation queryOrClose(WireProto.Request r, Payload payload) {
+        if (r.getCloses()) return new Operation.CloseSession(payload);
+        return new Operation.Query(
+                payload, r.getByLease() ? Consistency.LEASE : Consistency.LINEARIZABLE);
+    }
+
+    private static Operation readOrChangeMembers(WireProto.Request r, Payload payload) {
+        if (payload.size() == 0) return new Operation.Members();
+        // Rejected here, because an undecodable request would crash the leader.
+        MembersFormat.change(r.getId(), payload);
+        return new Operation.ChangeMembers(payload);
+    }
+
+    private static Operation acknowledge(WireProto.Request r, Payload payload) {
+        // Rejected here, because an undecodable request would crash the leader.
+        EffectsCodec.acknowledge(r.getId(), payload);
+        return new Operation.Acknowledge(payload);
     }
 
     private static LeaderMessage.NothingFollows nothingFollows(WireProto.NothingFollows r) {

@@ -5,9 +5,9 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -18,16 +18,12 @@ public final class RouterMetrics {
     private final MeterFactory meters;
     private final Clock clock;
     private final AtomicLong pending = new AtomicLong();
-    private final Map<ClientRequest.Kind, Map<String, Timer>> latencies =
-            new EnumMap<>(ClientRequest.Kind.class);
+    private final Map<Class<?>, Map<String, Timer>> latencies = new ConcurrentHashMap<>();
     private final Map<String, Counter> rejected = new ConcurrentHashMap<>();
 
     RouterMetrics(MeterFactory meters) {
         this.meters = meters;
         this.clock = meters.clock();
-        for (ClientRequest.Kind kind : ClientRequest.Kind.values()) {
-            latencies.put(kind, new ConcurrentHashMap<>());
-        }
         meters.gauge(
                 "ringfence.requests.pending",
                 "Requests of this node's clients without an outcome yet.",
@@ -37,20 +33,23 @@ public final class RouterMetrics {
     /** Wraps the request, to time it until its outcome. Callable from any thread. */
     public ClientRequest measured(ClientRequest request) {
         // An internal request, which the reader sends periodically.
-        if (request.kind() == ClientRequest.Kind.CONFIRM) return request;
+        if (request.operation() instanceof Operation.Confirm) return request;
         long startNanos = clock.monotonicTime();
         pending.incrementAndGet();
-        return request.withOutcomeConsumer(
+        Class<?> kind = request.operation().getClass();
+        return new ClientRequest(
+                request.operation(),
+                request.within(),
                 outcome -> {
-                    recordOutcome(request.kind(), outcome, clock.monotonicTime() - startNanos);
+                    recordOutcome(kind, outcome, clock.monotonicTime() - startNanos);
                     request.outcome().accept(outcome);
                 });
     }
 
-    private void recordOutcome(ClientRequest.Kind kind, Outcome<Payload> outcome, long nanos) {
+    private void recordOutcome(Class<?> kind, Outcome<Payload> outcome, long nanos) {
         pending.decrementAndGet();
         latencies
-                .get(kind)
+                .computeIfAbsent(kind, first -> new ConcurrentHashMap<>())
                 .computeIfAbsent(nameOf(outcome), name -> latency(kind, name))
                 .record(nanos, TimeUnit.NANOSECONDS);
         if (outcome instanceof Outcome.Rejected<Payload> o) {
@@ -58,7 +57,7 @@ public final class RouterMetrics {
         }
     }
 
-    private Timer latency(ClientRequest.Kind kind, String outcome) {
+    private Timer latency(Class<?> kind, String outcome) {
         return meters.with("kind", Labels.of(kind), "outcome", outcome)
                 .latency(
                         "ringfence.request.latency",

@@ -5,17 +5,16 @@ import io.ringfence.GroupHandle;
 import io.ringfence.Registration;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.snapshot.ReplicaRows;
 import io.ringfence.protocol.Members;
-import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.message.Local.GroupRelease;
@@ -192,7 +191,7 @@ final class LocalReplicas<C, R> {
     private CompletionStage<Optional<Members>> members(int p) {
         return router.partition(p)
                 .requester()
-                .requestRaw(ClientRequest.Kind.MEMBERS, Payload.EMPTY, TableClient.TIMEOUT)
+                .send(new Operation.Members(), TableClient.TIMEOUT)
                 .thenApply(
                         said ->
                                 Requester.mapped(said, MembersFormat::members)

@@ -8,10 +8,10 @@ import io.ringfence.Registration;
 import io.ringfence.api.NotDone;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.DaemonThreads;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.metrics.MeterFactory;
@@ -363,7 +363,7 @@ public final class NodePartitions<C, R> {
 
     /** Makes the replicas of one partition take a snapshot. */
     public CompletionStage<Outcome<EntryId>> mark(int partition, Duration within) {
-        return router.partition(partition).requester().requestRaw(ClientRequest.Kind.MARK, within);
+        return router.partition(partition).requester().requestEntry(new Operation.Mark(), within);
     }
 
     private Outcome<List<EntryId>> entries(List<Outcome<EntryId>> marks) {

@@ -4,8 +4,8 @@ import akka.actor.typed.ActorRef;
 import io.ringfence.GroupHandle;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.GroupActorMessage;
@@ -102,6 +102,6 @@ public record RunningReplica<C, R>(
 
     CompletionStage<Outcome<Payload>> change(MemberChange change, EntryId ifAt, Duration within) {
         Payload request = MembersFormat.encode(change, Optional.of(ifAt));
-        return requester.requestRaw(ClientRequest.Kind.CHANGE_MEMBERS, request, within);
+        return requester.send(new Operation.ChangeMembers(request), within);
     }
 }

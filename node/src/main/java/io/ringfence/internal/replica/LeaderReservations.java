@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Reservation;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -109,7 +110,7 @@ final class LeaderReservations<S, C, R> {
         reserving = true;
         ReplicaMessage.ReportResults to = leader.orElseThrow();
         long epoch = to.epoch().value();
-        to.to().tell(new LeaderMessage.Submit(epoch, command, Optional.empty(), settled));
+        to.to().tell(new LeaderMessage.Request(epoch, settled, new Operation.Command(command)));
     }
 
     /** Handles the outcome, and returns the waiting queries that have to run again. */

@@ -3,6 +3,7 @@ package io.ringfence.internal.replica;
 import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.GroupActorMessage;
@@ -87,11 +88,7 @@ final class RemovalDetector {
 
     private void requestMembers() {
         ClientRequest request =
-                new ClientRequest(
-                        ClientRequest.Kind.MEMBERS,
-                        Payload.EMPTY,
-                        REQUEST_TIMEOUT,
-                        this::onMembers);
+                new ClientRequest(new Operation.Members(), REQUEST_TIMEOUT, this::onMembers);
         router.tell(new RouterMessage.Take(request));
     }
 

@@ -8,6 +8,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
@@ -74,44 +75,15 @@ public final class ClientGatewayActor {
         return Behaviors.same();
     }
 
-    private static ClientRequest.Kind kindOf(ClientWire.PlainRequest m) {
-        if (m.closes()) return ClientRequest.Kind.CLOSE_SESSION;
-        return m.isWrite() ? ClientRequest.Kind.COMMAND : ClientRequest.Kind.QUERY;
-    }
-
     private static ClientRequest toClientRequest(
             ClientWire.Request request, Consumer<ClientWire.Response> respond, Backlogs backlogs) {
         Duration within = Duration.ofMillis(request.withinMillis());
-        boolean isWrite =
-                request instanceof ClientWire.SessionRequest
-                        || (request instanceof ClientWire.PlainRequest m && m.isWrite());
+        boolean isWrite = request.operation() instanceof Operation.Command;
         Consumer<Outcome<Payload>> outcome =
                 o -> {
                     Outcome<Payload> admitted = backlogs.admit(request.replyTo(), o, isWrite);
                     respond.accept(new ClientWire.Response(request.id(), admitted));
                 };
-        if (request instanceof ClientWire.PlainRequest m) {
-            return new ClientRequest(kindOf(m), m.payload(), within, outcome).with(m.metadata());
-        }
-        if (request instanceof ClientWire.ReadRequest m) {
-            return ClientRequest.query(m.query(), m.consistency(), within, outcome);
-        }
-        if (request instanceof ClientWire.SessionRequest m) {
-            return ClientRequest.inSession(m.session(), m.payload(), within, outcome)
-                    .with(m.metadata());
-        }
-        if (request instanceof ClientWire.OpenSessionRequest) {
-            return new ClientRequest(
-                    ClientRequest.Kind.OPEN_SESSION, Payload.EMPTY, within, outcome);
-        }
-        if (request instanceof ClientWire.WatchRequest m) {
-            return new ClientRequest(ClientRequest.Kind.WATCH, m.watch(), within, outcome);
-        }
-        if (request instanceof ClientWire.PartitionRequest m) {
-            ClientRequest.Kind kind =
-                    m.takesSnapshot() ? ClientRequest.Kind.MARK : ClientRequest.Kind.MEMBERS;
-            return new ClientRequest(kind, Payload.EMPTY, within, outcome);
-        }
-        throw new AssertionError("unknown request " + request);
+        return new ClientRequest(request.operation(), within, outcome);
     }
 }

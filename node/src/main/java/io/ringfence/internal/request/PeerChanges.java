@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.membership.GroupNodes;
@@ -66,7 +67,8 @@ final class PeerChanges {
         Duration timeout = shared.settings().statusTimeout();
         return AskPattern.<ClientWire.ToNode, ClientWire.ToService>ask(
                         gateway,
-                        replyTo -> new ClientWire.WatchRequest(0, watch, 0, replyTo),
+                        replyTo ->
+                                new ClientWire.Request(0, 0, replyTo, new Operation.Watch(watch)),
                         timeout,
                         system.scheduler())
                 .handleAsync(

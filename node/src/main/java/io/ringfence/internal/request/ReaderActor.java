@@ -14,6 +14,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.WaitingBytes;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.config.MemoryBudget.Buffer;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
@@ -154,7 +155,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
                     .accept(WaitingBytes.overloaded("reads", readings.size(), bytes, retryAfter));
             return this;
         }
-        bytes += WaitingBytes.of(request.payload());
+        bytes += WaitingBytes.of(request.operation().payload());
         lastReadAt = shared.clock().tick();
         boolean first = !timers.isTimerActive(new Wake());
         if (first) timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
@@ -184,7 +185,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
             complete(id, new Outcome.Rejected<>(v.rejection()));
         } else if (verdict instanceof Verdict.Run v) {
             readings.put(id, reading.run());
-            Payload query = reading.request().payload();
+            Payload query = reading.request().operation().payload();
             replica.tell(
                     new ReplicaMessage.RunQuery(
                             id, v.at(), query, OptionalLong.empty(), queryAdapter));
@@ -205,8 +206,8 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
                         .filter(c -> c.number() > reading.confirmsBefore())
                         .map(c -> ((Outcome.Done<Payload>) c.outcome()).at().index());
         return new ReplicaReads.Wanted(
-                reading.request().consistency().epoch(),
-                reading.request().consistency().index(),
+                reading.request().operation().consistency().epoch(),
+                reading.request().operation().consistency().index(),
                 committed);
     }
 
@@ -220,8 +221,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         ActorRef<ReaderMessage> self = getContext().getSelf();
         ClientRequest request =
                 new ClientRequest(
-                        ClientRequest.Kind.CONFIRM,
-                        Payload.EMPTY,
+                        new Operation.Confirm(),
                         CONFIRM_TIMEOUT,
                         outcome -> self.tell(new Confirmed(number, now, outcome)));
         router.tell(new RouterMessage.Take(request));
@@ -280,8 +280,9 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
 
     private static Outcome<Payload> timedOut(ClientRequest request) {
         String waited = "the replica of this node did not answer within ";
-        if (!request.consistency().index().equals(Index.ZERO)) {
-            waited = "entry " + request.consistency().index() + " did not reach this node within ";
+        Index wanted = request.operation().consistency().index();
+        if (!wanted.equals(Index.ZERO)) {
+            waited = "entry " + wanted + " did not reach this node within ";
         }
         return notServing(waited + request.within().toMillis() + " ms");
     }
@@ -292,7 +293,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
 
     private void complete(long id, Outcome<Payload> outcome) {
         ClientRequest request = readings.remove(id).request();
-        bytes -= WaitingBytes.of(request.payload());
+        bytes -= WaitingBytes.of(request.operation().payload());
         request.outcome().accept(outcome);
     }
 

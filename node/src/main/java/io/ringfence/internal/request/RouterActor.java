@@ -19,6 +19,7 @@ import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.client.DeathWatch;
 import io.ringfence.api.internal.client.PendingRequests;
 import io.ringfence.api.internal.client.RequestBatches;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -88,13 +89,13 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         }
 
         /** Why that leader would not understand the request. */
-        Optional<String> refusal(ClientRequest request) {
-            if (!supportsMemberChanges && request.isMembershipRequest()) {
+        Optional<String> refusal(Operation operation) {
+            if (!supportsMemberChanges && operation.isAboutMembers()) {
                 return Optional.of(
                         "the leader runs a release that does not support membership changes:"
                                 + " upgrade it");
             }
-            if (!supportsActivation && request.kind() == ClientRequest.Kind.ACTIVATE) {
+            if (!supportsActivation && operation instanceof Operation.Activate) {
                 return Optional.of(
                         "nothing was activated, because the leader runs an earlier build of"
                                 + " Ringfence: upgrade all nodes first");
@@ -234,42 +235,22 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         for (var batch :
                 RequestBatches.of(
                         pendingRequests.assignAllTo(leader), announcement.acceptsBatches())) {
-            Optional<String> refusal = announcement.refusal(batch.get(0).request());
+            Optional<String> refusal = announcement.refusal(batch.get(0).operation());
             if (refusal.isPresent()) {
                 pendingRequests.settle(
                         batch.get(0).id(),
                         new Outcome.Rejected<>(new Rejection.Failed(refusal.get())));
                 continue;
             }
-            List<LeaderMessage> requests =
-                    batch.stream().map(e -> request(e.id(), e.request())).toList();
+            List<LeaderMessage.Request> requests = batch.stream().map(this::request).toList();
             leader.tell(requests.size() == 1 ? requests.get(0) : new LeaderMessage.Batch(requests));
             backlogs.sent(leader, RequestBatches.bytes(batch));
         }
         return this;
     }
 
-    private LeaderMessage request(long id, ClientRequest request) {
-        ActorRef<RouterMessage> self = getContext().getSelf();
-        return switch (request.kind()) {
-            case COMMAND ->
-                    new LeaderMessage.Submit(
-                            id, request.payload(), request.session(), self, request.metadata());
-            case OPEN_SESSION -> new LeaderMessage.OpenSession(id, self);
-            case MARK -> new LeaderMessage.TakeSnapshot(id, self);
-            case ACTIVATE -> new LeaderMessage.Activate(id, self);
-            case PROMOTE -> new LeaderMessage.Promote(id, self);
-            case STEP_DOWN -> new LeaderMessage.StepDown(id, self);
-            case MEMBERS, CHANGE_MEMBERS ->
-                    new LeaderMessage.ChangeMembers(id, request.payload(), self);
-            case ACKNOWLEDGE -> new LeaderMessage.Acknowledge(id, request.payload(), self);
-            case QUERY ->
-                    new LeaderMessage.Query(
-                            id, request.payload(), request.consistency().isByLease(), self);
-            case CLOSE_SESSION -> new LeaderMessage.Query(id, request.payload(), false, true, self);
-            case CONFIRM -> new LeaderMessage.Confirm(id, self);
-            case WATCH -> throw new AssertionError("watches are served locally, not by the leader");
-        };
+    private LeaderMessage.Request request(PendingRequests.PendingRequest<?> pending) {
+        return new LeaderMessage.Request(pending.id(), getContext().getSelf(), pending.operation());
     }
 
     private Behavior<RouterMessage> onSettled(Settled m) {

@@ -133,14 +133,14 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
         }
         PendingWatch pendingWatch;
         try {
-            pendingWatch = createWatch(m.request().payload());
+            pendingWatch = createWatch(m.request().operation().payload());
         } catch (Throwable e) {
             return reject(m.request(), machine.rejection("starting a watch", e));
         }
         Watcher watcher =
                 new Watcher(
                         m.request(), pendingWatch, deadlineMillis(m.request()), m.afterOutcomes());
-        waitingBytes += WaitingBytes.of(m.request().payload());
+        waitingBytes += WaitingBytes.of(m.request().operation().payload());
         if (tryComplete(watcher)) return this;
         watchers.add(watcher);
         if (watcher.deadlineMillis() < wakesAtMillis) wakeAt(watcher.deadlineMillis());
@@ -176,7 +176,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
             outcome = Optional.of(watcher.pendingWatch().onTimeout());
         }
         if (outcome.isEmpty()) return false;
-        waitingBytes -= WaitingBytes.of(watcher.request().payload());
+        waitingBytes -= WaitingBytes.of(watcher.request().operation().payload());
         respond(watcher, outcome.get());
         if (outcome.get() instanceof Outcome.Done<Payload> done) sent(done.result(), watcher);
         return true;

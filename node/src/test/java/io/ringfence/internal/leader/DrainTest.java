@@ -18,6 +18,7 @@ import io.ringfence.Disk;
 import io.ringfence.TestNode;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -26,7 +27,6 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,7 +101,8 @@ class DrainTest {
 
     private static void submit(ActorRef leader, TestProbe<RouterMessage> asker) {
         leader.tell(
-                new LeaderMessage.Submit(7, Payload.utf8("1"), Optional.empty(), asker.getRef()),
+                new LeaderMessage.Request(
+                        7, asker.getRef(), new Operation.Command(Payload.utf8("1"))),
                 ActorRef.noSender());
     }
 

@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.replica.ReplicaFixture;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
@@ -22,6 +23,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
@@ -70,7 +72,10 @@ class GuestFramesTest {
         SnapshotId snapshot = new SnapshotId(EntryId.of(1, 1), new Digest("00".repeat(44)));
         List<Wire> largest =
                 List.of(
-                        new LeaderMessage.Submit(1, command, session(1), router.getRef()),
+                        new LeaderMessage.Request(
+                                1,
+                                router.getRef(),
+                                new Operation.Command(command, session(1), Metadata.NONE)),
                         new RouterMessage.Settled(1, new Outcome.Done<>(reply, EntryId.of(1, 1))),
                         new LeaderMessage.Answered(fetched(slice(command, 1, settings))),
                         new LeaderMessage.Answered(fetched(slice(bytes(1), 5_000, settings))),

@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.AddressFromURIString;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRefResolver;
 import akka.cluster.UniqueAddress;
 import akka.serialization.SerializationExtension;
 import akka.serialization.SerializerWithStringManifest;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Failover;
 import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.internal.replica.Messages;
 import io.ringfence.internal.replica.ReplicaFixture;
@@ -38,6 +43,7 @@ import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.message.Response;
 import java.io.IOException;
@@ -63,6 +69,8 @@ class WireSerializerTest {
                             .apply(WireSerializer.IDENTIFIER);
 
     private static final InSession SESSION = new InSession(EntryId.of(3, 4), 12, 9);
+    private static final Payload X = Payload.utf8("x");
+    private static final Metadata METADATA = Metadata.of(Map.of("k", "v"));
 
     private final TestProbe<LeaderMessage> leader = KIT.createTestProbe();
     private final TestProbe<RouterMessage> router = KIT.createTestProbe();
@@ -74,8 +82,35 @@ class WireSerializerTest {
         KIT.shutdownTestKit();
     }
 
+    private LeaderMessage.Request request(Operation operation) {
+        return new LeaderMessage.Request(7, router.getRef(), operation);
+    }
+
+    private static List<Operation> operations() {
+        List<Operation> operations = new ArrayList<>();
+        operations.add(new Operation.Command(X));
+        operations.add(new Operation.Command(X, Optional.of(SESSION), METADATA));
+        operations.add(new Operation.Query(X, Consistency.LINEARIZABLE));
+        operations.add(new Operation.Query(X, Consistency.LEASE));
+        operations.add(new Operation.Confirm());
+        operations.add(new Operation.OpenSession());
+        operations.add(new Operation.CloseSession(X));
+        Acknowledgement what = new Acknowledgement("out", new EventId(EntryId.of(3, 9), 1));
+        operations.add(new Operation.Acknowledge(EffectsCodec.encode(what, Optional.of(X))));
+        operations.add(new Operation.Mark());
+        operations.add(new Operation.Promote());
+        operations.add(new Operation.StepDown());
+        operations.add(new Operation.Activate());
+        operations.add(new Operation.Members());
+        for (MemberChange change : changes()) {
+            Payload encoded = MembersFormat.encode(change, Optional.of(EntryId.of(3, 4)));
+            assertThat(MembersFormat.change(9, encoded).change()).isEqualTo(change);
+            operations.add(new Operation.ChangeMembers(encoded));
+        }
+        return operations;
+    }
+
     private List<Wire> samples() {
-        Payload payload = Payload.utf8("x");
         List<Wire> samples = new ArrayList<>();
         samples.add(new ReplicaMessage.Deliver(leader.getRef(), Messages.probe()));
         samples.add(new ReplicaMessage.DeliverChunk(Messages.piece()));
@@ -83,34 +118,10 @@ class WireSerializerTest {
         for (int format = SteadyTime.FORMAT; format <= MachineFormats.HIGHEST; format++) {
             samples.add(new LeaderMessage.Answered(answerAfterClockStep(format)));
         }
-        samples.add(new LeaderMessage.Submit(1, payload, Optional.empty(), router.getRef()));
-        samples.add(new LeaderMessage.Submit(2, payload, Optional.of(SESSION), router.getRef()));
-        samples.add(new LeaderMessage.OpenSession(6, router.getRef()));
-        samples.add(new LeaderMessage.TakeSnapshot(3, router.getRef()));
-        samples.add(new LeaderMessage.Activate(4, router.getRef()));
+        List<LeaderMessage.Request> requests = operations().stream().map(this::request).toList();
+        samples.addAll(requests);
+        samples.add(new LeaderMessage.Batch(requests));
         samples.add(new LeaderMessage.NothingFollows(ReplicaId.of("r2")));
-        samples.add(new LeaderMessage.ChangeMembers(9, Payload.EMPTY, router.getRef()));
-        Payload acknowledged =
-                EffectsCodec.encode(
-                        new Acknowledgement("out", new EventId(EntryId.of(3, 9), 1)),
-                        Optional.of(Payload.utf8("paid")));
-        samples.add(new LeaderMessage.Acknowledge(9, acknowledged, router.getRef()));
-        for (MemberChange change : changes()) {
-            Payload encoded = MembersFormat.encode(change, Optional.of(EntryId.of(3, 4)));
-            assertThat(MembersFormat.change(9, encoded).change()).isEqualTo(change);
-            samples.add(new LeaderMessage.ChangeMembers(9, encoded, router.getRef()));
-        }
-        samples.add(new LeaderMessage.Promote(4, router.getRef()));
-        samples.add(new LeaderMessage.StepDown(5, router.getRef()));
-        samples.add(new LeaderMessage.Query(Long.MAX_VALUE, payload, false, router.getRef()));
-        samples.add(new LeaderMessage.Query(7, payload, true, router.getRef()));
-        samples.add(new LeaderMessage.Query(7, payload, false, true, router.getRef()));
-        samples.add(new LeaderMessage.Confirm(8, router.getRef()));
-        samples.add(
-                new LeaderMessage.Batch(
-                        List.of(
-                                new LeaderMessage.Query(7, payload, false, router.getRef()),
-                                new LeaderMessage.TakeSnapshot(8, router.getRef()))));
         List<RouterMessage.Settled> settled = new ArrayList<>();
         for (Outcome<Payload> outcome : outcomes()) {
             settled.add(new RouterMessage.Settled(-1, outcome));
@@ -148,8 +159,7 @@ class WireSerializerTest {
     /** It would crash the leader, and fail all its pending requests. */
     @Test
     void anUndecodableMembershipChangeIsRejected() {
-        LeaderMessage.ChangeMembers unreadable =
-                new LeaderMessage.ChangeMembers(9, Payload.utf8("x"), router.getRef());
+        Wire unreadable = request(new Operation.ChangeMembers(X));
         byte[] bytes = SERIALIZER.toBinary(unreadable);
         assertThatThrownBy(() -> SERIALIZER.fromBinary(bytes, SERIALIZER.manifest(unreadable)))
                 .isInstanceOf(CorruptRecord.class);
@@ -263,6 +273,53 @@ class WireSerializerTest {
         assertThat(samples())
                 .extracting(Object::getClass)
                 .contains(Wire.class.getPermittedSubclasses());
+    }
+
+    /** A node serves a watch itself. */
+    @Test
+    void everyOperationOfALeaderHasASample() {
+        List<Class<?>> missing = new ArrayList<>(List.of(Operation.class.getDeclaredClasses()));
+        missing.removeIf(Class::isInterface);
+        missing.removeAll(operations().stream().map(Object::getClass).toList());
+        assertThat(missing).containsExactly(Operation.Watch.class);
+    }
+
+    @Test
+    void requestsAreSentAsTheMessagesThatEarlierBuildsRead() throws IOException {
+        String replyTo = ActorRefResolver.get(KIT.system()).toSerializationFormat(router.getRef());
+        WireProto.Request x =
+                WireProto.Request.newBuilder()
+                        .setId(7)
+                        .setPayload(ByteString.copyFromUtf8("x"))
+                        .setReplyTo(replyTo)
+                        .build();
+        assertSentAs(
+                new Operation.Command(X, Optional.empty(), METADATA),
+                "W1:Submit",
+                x.toBuilder().addMetadata("k").addMetadata("v"));
+        assertSentAs(new Operation.Query(X, Consistency.LINEARIZABLE), "W1:Query", x.toBuilder());
+        assertSentAs(
+                new Operation.Query(X, Consistency.LEASE),
+                "W1:Query",
+                x.toBuilder().setByLease(true));
+        assertSentAs(
+                new Operation.CloseSession(X),
+                "W1:Query",
+                x.toBuilder().setByLease(false).setCloses(true));
+        assertSentAs(
+                new Operation.Members(),
+                "W1:ChangeMembers",
+                x.toBuilder().setPayload(ByteString.EMPTY));
+        WireProto.Order.Builder order = WireProto.Order.newBuilder().setId(7).setReplyTo(replyTo);
+        assertSentAs(new Operation.Mark(), "W1:Mark", order);
+    }
+
+    private void assertSentAs(Operation operation, String manifest, MessageLite.Builder record)
+            throws IOException {
+        byte[] bytes = record.build().toByteArray();
+        assertThat(SERIALIZER.manifest(request(operation))).isEqualTo(manifest);
+        assertThat(SERIALIZER.toBinary(request(operation))).isEqualTo(bytes);
+        assertThat(SERIALIZER.fromBinary(bytes, manifest)).isEqualTo(request(operation));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Failover;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.StateGauges;
 import io.ringfence.protocol.Boundary;
@@ -116,8 +117,7 @@ class GroupMetricsTest {
                 metrics.router()
                         .measured(
                                 new ClientRequest(
-                                        ClientRequest.Kind.COMMAND,
-                                        X,
+                                        new Operation.Command(X),
                                         Duration.ofSeconds(3),
                                         told::add));
         assertThat(value("ringfence.requests.pending")).isEqualTo(1);
@@ -133,6 +133,17 @@ class GroupMetricsTest {
                                 .timer()
                                 .totalTime(TimeUnit.MILLISECONDS))
                 .isEqualTo(20);
+    }
+
+    /** Dashboards select by these labels, so renaming an operation must not change them. */
+    @Test
+    void theKindsOfRequestsKeepTheirLabels() {
+        assertThat(Operation.class.getDeclaredClasses())
+                .filteredOn(Class::isRecord)
+                .extracting(kind -> Labels.of(kind))
+                .contains("command", "query", "watch", "open_session", "close_session")
+                .contains("acknowledge", "mark", "promote", "step_down", "activate")
+                .contains("members", "change_members");
     }
 
     @Test

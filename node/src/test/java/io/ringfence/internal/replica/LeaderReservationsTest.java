@@ -70,19 +70,20 @@ class LeaderReservationsTest {
         return machine.outcome(machine.apply(entry).orElseThrow());
     }
 
-    private LeaderMessage.Submit submitted() {
-        return (LeaderMessage.Submit) leader.receiveMessage();
+    private LeaderMessage.Request submitted() {
+        return (LeaderMessage.Request) leader.receiveMessage();
     }
 
-    private List<ReplicaMessage.RunQuery> settle(LeaderMessage.Submit m, Outcome<Payload> outcome) {
+    private List<ReplicaMessage.RunQuery> settle(
+            LeaderMessage.Request m, Outcome<Payload> outcome) {
         assertThat(m.replyTo()).isEqualTo(settled.getRef());
         return reservations.onReserved(new RouterMessage.Settled(m.id(), outcome), machine);
     }
 
     private void fill() {
         assertThat(given(1)).isEmpty();
-        LeaderMessage.Submit reservation = submitted();
-        settle(reservation, applied(reservation.command()));
+        LeaderMessage.Request reservation = submitted();
+        settle(reservation, applied(reservation.operation().payload()));
     }
 
     @Test
@@ -90,9 +91,10 @@ class LeaderReservationsTest {
         begin(1);
         assertThat(given(1)).isEmpty();
         assertThat(given(2)).isEmpty();
-        LeaderMessage.Submit reservation = submitted();
+        LeaderMessage.Request reservation = submitted();
         assertThat(leader.hasMessages()).isFalse();
-        List<ReplicaMessage.RunQuery> again = settle(reservation, applied(reservation.command()));
+        List<ReplicaMessage.RunQuery> again =
+                settle(reservation, applied(reservation.operation().payload()));
         assertThat(again).extracting(ReplicaMessage.RunQuery::request).containsExactly(1L, 2L);
         assertThat(reservations.answer(again.get(0), machine).map(LeaderReservationsTest::first))
                 .contains(5_000_000L);
@@ -118,9 +120,9 @@ class LeaderReservationsTest {
     void anOlderEpochsLateReservationIsIgnored() {
         begin(1);
         assertThat(given(1)).isEmpty();
-        LeaderMessage.Submit late = submitted();
+        LeaderMessage.Request late = submitted();
         begin(2);
-        assertThat(settle(late, applied(late.command()))).isEmpty();
+        assertThat(settle(late, applied(late.operation().payload()))).isEmpty();
         assertThat(given(2)).isEmpty();
         assertThat(submitted().id()).isEqualTo(2);
     }

@@ -12,10 +12,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -136,7 +138,7 @@ class BacklogsTest {
         router.tell(
                 new RouterMessage.Take(
                         new ClientRequest(
-                                ClientRequest.Kind.COMMAND, LARGE, within, outcome::complete)));
+                                new Operation.Command(LARGE), within, outcome::complete)));
         return outcome;
     }
 
@@ -153,7 +155,14 @@ class BacklogsTest {
         int each = 5 * FITTING;
         for (int id = 0; id < 2 * each; id++) {
             gateway.tell(
-                    new ClientWire.PlainRequest(id, id >= each, false, Payload.EMPTY, 1, service));
+                    new ClientWire.Request(
+                            id,
+                            1,
+                            service,
+                            id >= each
+                                    ? new Operation.Command(Payload.EMPTY)
+                                    : new Operation.Query(
+                                            Payload.EMPTY, Consistency.LINEARIZABLE)));
             taken.receiveMessage().outcome().accept(new Outcome.Done<>(LARGE, EntryId.ZERO));
         }
 

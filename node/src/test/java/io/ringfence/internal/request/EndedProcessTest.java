@@ -13,9 +13,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** How a router treats a leader whose process has exited, while its node is still a member. */
 class EndedProcessTest {
+    private static final Operation COMMAND = new Operation.Command(Payload.EMPTY);
     private static final Config CONFIG =
             RingfenceConfig.load(
                     ConfigFactory.parseString(
@@ -81,10 +84,10 @@ class EndedProcessTest {
         return new ServingState.Serving(Term.of(epoch));
     }
 
-    private void ask(ClientRequest.Kind kind) {
+    private void ask(Operation operation) {
         router.run(
                 new RouterMessage.Take(
-                        new ClientRequest(kind, Payload.EMPTY, Duration.ofDays(1), outcomes::add)));
+                        new ClientRequest(operation, Duration.ofDays(1), outcomes::add)));
         for (RouterMessage own : router.selfInbox().getAllReceived()) router.run(own);
     }
 
@@ -123,17 +126,17 @@ class EndedProcessTest {
 
     private static long submitted(TestInbox<LeaderMessage> leader) {
         return leader.getAllReceived().stream()
-                .filter(m -> m instanceof LeaderMessage.Submit)
+                .filter(m -> m instanceof LeaderMessage.Request r && r.operation().isWrite())
                 .count();
     }
 
     @Test
     void itsRequestsCompleteAndNewOnesWaitForTheNextLeader() {
         serves(3, first.getRef());
-        ask(ClientRequest.Kind.COMMAND);
-        ask(ClientRequest.Kind.QUERY);
+        ask(COMMAND);
+        ask(new Operation.Query(Payload.EMPTY, Consistency.LINEARIZABLE));
         processEnds();
-        ask(ClientRequest.Kind.COMMAND);
+        ask(COMMAND);
         timePasses();
         assertThat(outcomes).hasSize(1).allMatch(o -> o instanceof Outcome.Unknown<Payload>);
         assertThat(submitted(first)).isEqualTo(1);
@@ -145,21 +148,21 @@ class EndedProcessTest {
     @Test
     void itsRequestsCompleteEvenIfTheNextLeaderAnnouncedItselfFirst() {
         serves(3, first.getRef());
-        ask(ClientRequest.Kind.COMMAND);
+        ask(COMMAND);
         serves(4, elsewhere.getRef());
-        ask(ClientRequest.Kind.COMMAND);
+        ask(COMMAND);
         processEnds();
         timePasses();
         assertThat(outcomes).hasSize(1).allMatch(o -> o instanceof Outcome.Unknown<Payload>);
-        elsewhere.expectMessageClass(LeaderMessage.Submit.class);
+        elsewhere.expectMessageClass(LeaderMessage.Request.class);
         assertThat(published.serving()).isEqualTo(serving(4));
     }
 
     @Test
     void responsesSentBeforeTheExitCount() {
         serves(3, first.getRef());
-        ask(ClientRequest.Kind.COMMAND);
-        long id = ((LeaderMessage.Submit) first.receiveMessage()).id();
+        ask(COMMAND);
+        long id = ((LeaderMessage.Request) first.receiveMessage()).id();
         processEnds();
         Outcome<Payload> done = new Outcome.Done<>(Payload.EMPTY, EntryId.of(3, 7));
         router.run(new RouterMessage.Settled(id, done));
@@ -174,7 +177,7 @@ class EndedProcessTest {
         String other = elsewhere.getRef().path().address().toString();
         router.run(new RouterMessage.ProcessEnded(other));
         serves(3, first.getRef());
-        ask(ClientRequest.Kind.COMMAND);
+        ask(COMMAND);
         assertThat(submitted(first)).isZero();
     }
 
@@ -185,7 +188,7 @@ class EndedProcessTest {
         timePasses();
         assertThat(published.serving()).isInstanceOf(ServingState.NotServing.class);
         serves(3, first.getRef());
-        ask(ClientRequest.Kind.COMMAND);
+        ask(COMMAND);
         timePasses();
         assertThat(submitted(first)).isEqualTo(1);
         assertThat(outcomes).isEmpty();
@@ -195,10 +198,10 @@ class EndedProcessTest {
     @Test
     void theNextLeaderAtTheSameAddressIsFollowedAtOnce() {
         serves(3, first.getRef());
-        ask(ClientRequest.Kind.COMMAND);
+        ask(COMMAND);
         processEnds();
         serves(4, returned.getRef());
-        ask(ClientRequest.Kind.COMMAND);
+        ask(COMMAND);
         String address = returned.getRef().path().address().toString();
         router.run(new RouterMessage.ProcessReturned(address));
         timePasses();
@@ -213,7 +216,7 @@ class EndedProcessTest {
     void aLeaderDiscoveredAfterItsExitHoldsNoRequest() {
         processEnds();
         serves(3, first.getRef());
-        ask(ClientRequest.Kind.COMMAND);
+        ask(COMMAND);
         timePasses();
         assertThat(outcomes).hasSize(1).allMatch(o -> o instanceof Outcome.Unknown<Payload>);
         assertThat(published.serving()).isInstanceOf(ServingState.NotServing.class);

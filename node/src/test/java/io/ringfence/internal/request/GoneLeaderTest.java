@@ -12,6 +12,7 @@ import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -92,7 +93,7 @@ class GoneLeaderTest {
 
         private long handedToFirst() {
             return first.getAllReceived().stream()
-                    .filter(m -> m instanceof LeaderMessage.Submit)
+                    .filter(m -> m instanceof LeaderMessage.Request r && r.operation().isWrite())
                     .count();
         }
 
@@ -102,8 +103,7 @@ class GoneLeaderTest {
                         router.run(
                                 new RouterMessage.Take(
                                         new ClientRequest(
-                                                ClientRequest.Kind.COMMAND,
-                                                Payload.EMPTY,
+                                                new Operation.Command(Payload.EMPTY),
                                                 Duration.ofDays(1),
                                                 outcomes::add)));
                 case DISPATCH -> dispatch();

@@ -11,6 +11,7 @@ import io.ringfence.Settings;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -57,9 +58,8 @@ class GoneReplicaTest {
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         reader.tell(
                 new ReaderMessage.Take(
-                        ClientRequest.query(
-                                Payload.EMPTY,
-                                Consistency.LOCAL,
+                        new ClientRequest(
+                                new Operation.Query(Payload.EMPTY, Consistency.LOCAL),
                                 Duration.ofDays(1),
                                 outcome::complete)));
         return outcome;

@@ -11,9 +11,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.LeaderDecisions;
@@ -96,18 +98,15 @@ class RouterActorTest {
         router.tell(
                 new RouterMessage.TakeAll(
                         List.of(
+                                new ClientRequest(new Operation.Mark(), day, outcome -> {}),
                                 new ClientRequest(
-                                        ClientRequest.Kind.MARK, Payload.EMPTY, day, outcome -> {}),
-                                new ClientRequest(
-                                        ClientRequest.Kind.ACTIVATE,
-                                        Payload.EMPTY,
-                                        day,
-                                        activated::complete))));
+                                        new Operation.Activate(), day, activated::complete))));
         router.tell(
                 new RouterMessage.ServingChanged(
                         Term.of(3), serving(3), leader.getRef(), true, false, true, false));
 
-        leader.expectMessageClass(LeaderMessage.TakeSnapshot.class);
+        assertThat(leader.expectMessageClass(LeaderMessage.Request.class).operation())
+                .isEqualTo(new Operation.Mark());
         assertThat(activated.join())
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
@@ -123,8 +122,7 @@ class RouterActorTest {
         subscriber.expectMessage(BEGUN);
         ClientRequest fatal =
                 new ClientRequest(
-                        ClientRequest.Kind.QUERY,
-                        Payload.EMPTY,
+                        new Operation.Query(Payload.EMPTY, Consistency.LINEARIZABLE),
                         Duration.ofMillis(1),
                         outcome -> {
                             throw new IllegalStateException("whoever asked fails");
@@ -132,8 +130,7 @@ class RouterActorTest {
         CompletableFuture<Outcome<Payload>> givenUp = new CompletableFuture<>();
         ClientRequest recovering =
                 new ClientRequest(
-                        ClientRequest.Kind.QUERY,
-                        Payload.EMPTY,
+                        new Operation.Query(Payload.EMPTY, Consistency.LINEARIZABLE),
                         Duration.ofDays(1),
                         givenUp::complete);
         router.tell(new RouterMessage.Take(recovering));
@@ -149,15 +146,14 @@ class RouterActorTest {
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         ClientRequest write =
                 new ClientRequest(
-                        ClientRequest.Kind.COMMAND,
-                        Payload.EMPTY,
+                        new Operation.Command(Payload.EMPTY),
                         Duration.ofDays(1),
                         outcome::complete);
         router.tell(new RouterMessage.Take(write));
         CompletableFuture<Done> done = new CompletableFuture<>();
         router.tell(new RouterMessage.AwaitOutcomes(done));
         says(3, serving(3));
-        var handed = leader.expectMessageClass(LeaderMessage.Submit.class);
+        var handed = leader.expectMessageClass(LeaderMessage.Request.class);
         assertThat(done).isNotDone();
         router.tell(
                 new RouterMessage.Settled(
@@ -205,12 +201,11 @@ class RouterActorTest {
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         ClientRequest write =
                 new ClientRequest(
-                        ClientRequest.Kind.COMMAND,
-                        Payload.EMPTY,
+                        new Operation.Command(Payload.EMPTY),
                         Duration.ofDays(1),
                         outcome::complete);
         router.tell(new RouterMessage.Take(write));
-        var handed = leader.expectMessageClass(LeaderMessage.Submit.class);
+        var handed = leader.expectMessageClass(LeaderMessage.Request.class);
         router.tell(
                 new RouterMessage.ServingChanged(
                         Term.of(3), new NotServing("it hands over"), leader.getRef(), true));

@@ -11,8 +11,8 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import com.typesafe.config.Config;
 import io.ringfence.api.Codec;
-import io.ringfence.api.Consistency;
 import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.Operation;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
@@ -181,47 +181,12 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private ClientWire.Request request(PendingRequests.PendingRequest<?> pending) {
         long withinMillis = Math.max(0, pending.deadlineMillis() - nowMillis());
-        ClientRequest request = pending.request();
-        if (request.session().isPresent()) {
-            return new ClientWire.SessionRequest(
-                    pending.id(),
-                    request.session().get(),
-                    request.payload(),
-                    withinMillis,
-                    gatewayAdapter,
-                    request.metadata());
-        }
-        if (request.kind() == ClientRequest.Kind.OPEN_SESSION) {
+        Operation operation = pending.request().operation();
+        if (operation instanceof Operation.OpenSession) {
             // Capped, so that a node does not keep the request of a stopped service. It is resent.
-            long timeoutMillis = Math.min(withinMillis, OPEN_SESSION_TIMEOUT.toMillis());
-            return new ClientWire.OpenSessionRequest(pending.id(), timeoutMillis, gatewayAdapter);
+            withinMillis = Math.min(withinMillis, OPEN_SESSION_TIMEOUT.toMillis());
         }
-        if (request.kind() == ClientRequest.Kind.WATCH) {
-            return new ClientWire.WatchRequest(
-                    pending.id(), request.payload(), withinMillis, gatewayAdapter);
-        }
-        if (request.kind() == ClientRequest.Kind.MARK
-                || request.kind() == ClientRequest.Kind.MEMBERS) {
-            return new ClientWire.PartitionRequest(
-                    pending.id(), request.isWrite(), withinMillis, gatewayAdapter);
-        }
-        if (!request.consistency().equals(Consistency.LINEARIZABLE)) {
-            return new ClientWire.ReadRequest(
-                    pending.id(),
-                    request.consistency(),
-                    request.payload(),
-                    withinMillis,
-                    gatewayAdapter);
-        }
-        boolean closes = request.kind() == ClientRequest.Kind.CLOSE_SESSION;
-        return new ClientWire.PlainRequest(
-                pending.id(),
-                request.isWrite(),
-                closes,
-                request.payload(),
-                withinMillis,
-                gatewayAdapter,
-                request.metadata());
+        return new ClientWire.Request(pending.id(), withinMillis, gatewayAdapter, operation);
     }
 
     private Behavior<Command> onGatewayMessage(GatewayMessage m) {

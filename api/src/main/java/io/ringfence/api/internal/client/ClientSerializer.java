@@ -6,20 +6,24 @@ import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.internal.proto.ClientProto;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Manifests;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.OutcomeFormat;
 import io.ringfence.api.internal.wire.PlainBatches;
 import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.api.internal.wire.RefText;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Metadata;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -37,15 +41,20 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     entry(ClientWire.Connect.class, "C1:Knock"),
                     entry(ClientWire.Connected.class, "C1:Opened"),
                     entry(ClientWire.ProcessEnded.class, "C1:ProcessEnded"),
-                    entry(ClientWire.PlainRequest.class, "C1:Asked"),
-                    entry(ClientWire.ReadRequest.class, "C1:AskedToRead"),
-                    entry(ClientWire.SessionRequest.class, "C1:AskedInSession"),
-                    entry(ClientWire.OpenSessionRequest.class, "C1:AskedForSession"),
-                    entry(ClientWire.WatchRequest.class, "C1:AskedToWatch"),
-                    entry(ClientWire.PartitionRequest.class, "C1:AskedOfPartition"),
                     entry(ClientWire.Batch.class, "C1:Bundle"),
                     entry(ClientWire.Response.class, "C1:Answered"),
                     entry(ClientWire.ResponseBatch.class, "C1:AnsweredAll"));
+
+    /** The operations that a service can request. Several share a message, which has a flag. */
+    private static final Map<Class<? extends Operation>, String> OPERATIONS =
+            Map.ofEntries(
+                    entry(Operation.Command.class, "C1:Asked"),
+                    entry(Operation.Query.class, "C1:Asked"),
+                    entry(Operation.CloseSession.class, "C1:Asked"),
+                    entry(Operation.OpenSession.class, "C1:AskedForSession"),
+                    entry(Operation.Watch.class, "C1:AskedToWatch"),
+                    entry(Operation.Mark.class, "C1:AskedOfPartition"),
+                    entry(Operation.Members.class, "C1:AskedOfPartition"));
 
     private final RefText refs;
 
@@ -61,7 +70,10 @@ public final class ClientSerializer extends SerializerWithStringManifest {
 
     @Override
     public String manifest(Object message) {
-        return Manifests.of(MANIFESTS, message);
+        if (!(message instanceof ClientWire.Request m)) return Manifests.of(MANIFESTS, message);
+        if (m.operation().session().isPresent()) return "C1:AskedInSession";
+        if (!m.operation().consistency().equals(Consistency.LINEARIZABLE)) return "C1:AskedToRead";
+        return Manifests.of(OPERATIONS, m.operation());
     }
 
     @Override
@@ -108,56 +120,61 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         if (message instanceof ClientWire.ProcessEnded m) {
             return ClientProto.ProcessEnded.newBuilder().setAddress(m.address());
         }
-        if (message instanceof ClientWire.PlainRequest m) {
-            return ClientProto.Asked.newBuilder()
-                    .setId(m.id())
-                    .setChanges(m.isWrite())
-                    .setCloses(m.closes())
-                    .setPayload(ProtoValues.bytes(m.payload()))
-                    .addAllMetadata(m.metadata().pairs())
-                    .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()));
-        }
-        if (message instanceof ClientWire.ReadRequest m) {
-            return ClientProto.AskedToRead.newBuilder()
-                    .setId(m.id())
-                    .setConsistency(m.consistency().kind().name())
-                    .setEpoch(m.consistency().epoch().value())
-                    .setIndex(m.consistency().index().value())
-                    .setQuery(ProtoValues.bytes(m.query()))
-                    .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()));
-        }
-        if (message instanceof ClientWire.SessionRequest m) {
-            return ClientProto.AskedInSession.newBuilder()
-                    .setId(m.id())
-                    .setSession(SessionFormat.record(m.session()))
-                    .setPayload(ProtoValues.bytes(m.payload()))
-                    .addAllMetadata(m.metadata().pairs())
-                    .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()));
-        }
-        if (message instanceof ClientWire.OpenSessionRequest m) {
-            return ClientProto.AskedForSession.newBuilder()
-                    .setId(m.id())
-                    .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()));
-        }
-        if (message instanceof ClientWire.WatchRequest m) {
-            return ClientProto.AskedToWatch.newBuilder()
-                    .setId(m.id())
-                    .setWatch(ProtoValues.bytes(m.watch()))
-                    .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()));
-        }
-        if (message instanceof ClientWire.PartitionRequest m) {
-            return ClientProto.AskedOfPartition.newBuilder()
-                    .setId(m.id())
-                    .setTakesSnapshot(m.takesSnapshot())
-                    .setWithinMillis(m.withinMillis())
-                    .setReplyTo(refs.text(m.replyTo()));
-        }
+        if (message instanceof ClientWire.Request m) return builder(m, m.operation());
         throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
+    }
+
+    private MessageLite.Builder builder(ClientWire.Request m, Operation operation) {
+        ByteString payload = ProtoValues.bytes(operation.payload());
+        List<String> metadata =
+                operation instanceof Operation.Command c ? c.metadata().pairs() : List.of();
+        String replyTo = refs.text(m.replyTo());
+        return switch (manifest(m)) {
+            case "C1:Asked" ->
+                    ClientProto.Asked.newBuilder()
+                            .setId(m.id())
+                            .setChanges(operation instanceof Operation.Command)
+                            .setCloses(operation instanceof Operation.CloseSession)
+                            .setPayload(payload)
+                            .addAllMetadata(metadata)
+                            .setWithinMillis(m.withinMillis())
+                            .setReplyTo(replyTo);
+            case "C1:AskedToRead" ->
+                    ClientProto.AskedToRead.newBuilder()
+                            .setId(m.id())
+                            .setConsistency(operation.consistency().kind().name())
+                            .setEpoch(operation.consistency().epoch().value())
+                            .setIndex(operation.consistency().index().value())
+                            .setQuery(payload)
+                            .setWithinMillis(m.withinMillis())
+                            .setReplyTo(replyTo);
+            case "C1:AskedInSession" ->
+                    ClientProto.AskedInSession.newBuilder()
+                            .setId(m.id())
+                            .setSession(SessionFormat.record(operation.session().orElseThrow()))
+                            .setPayload(payload)
+                            .addAllMetadata(metadata)
+                            .setWithinMillis(m.withinMillis())
+                            .setReplyTo(replyTo);
+            case "C1:AskedForSession" ->
+                    ClientProto.AskedForSession.newBuilder()
+                            .setId(m.id())
+                            .setWithinMillis(m.withinMillis())
+                            .setReplyTo(replyTo);
+            case "C1:AskedToWatch" ->
+                    ClientProto.AskedToWatch.newBuilder()
+                            .setId(m.id())
+                            .setWatch(payload)
+                            .setWithinMillis(m.withinMillis())
+                            .setReplyTo(replyTo);
+            case "C1:AskedOfPartition" ->
+                    ClientProto.AskedOfPartition.newBuilder()
+                            .setId(m.id())
+                            .setTakesSnapshot(operation instanceof Operation.Mark)
+                            .setWithinMillis(m.withinMillis())
+                            .setReplyTo(replyTo);
+            default -> throw new AssertionError("no bytes for " + operation);
+        };
     }
 
     /** Throws {@link IllegalArgumentException} if malformed; Akka logs and drops the message. */
@@ -213,20 +230,21 @@ public final class ClientSerializer extends SerializerWithStringManifest {
         return new ClientWire.ProcessEnded(r.getAddress());
     }
 
-    private ClientWire.PlainRequest request(ClientProto.Asked r) {
+    private ClientWire.Request request(ClientProto.Asked r) {
         ProtoValues.present(r.hasId() && r.hasChanges() && r.hasPayload());
         ProtoValues.present(r.hasWithinMillis() && r.hasReplyTo());
-        return new ClientWire.PlainRequest(
-                r.getId(),
-                r.getChanges(),
-                r.getCloses(),
-                ProtoValues.payload(r.getPayload()),
-                r.getWithinMillis(),
-                refs.ref(r.getReplyTo()),
-                Metadata.ofPairs(r.getMetadataList()));
+        return request(r.getId(), r.getWithinMillis(), r.getReplyTo(), operation(r));
     }
 
-    private ClientWire.ReadRequest request(ClientProto.AskedToRead r) {
+    private static Operation operation(ClientProto.Asked r) {
+        Payload payload = ProtoValues.payload(r.getPayload());
+        if (r.getCloses()) return new Operation.CloseSession(payload);
+        if (!r.getChanges()) return new Operation.Query(payload, Consistency.LINEARIZABLE);
+        return new Operation.Command(
+                payload, Optional.empty(), Metadata.ofPairs(r.getMetadataList()));
+    }
+
+    private ClientWire.Request request(ClientProto.AskedToRead r) {
         ProtoValues.present(r.hasId() && r.hasConsistency() && r.hasEpoch() && r.hasIndex());
         ProtoValues.present(r.hasQuery() && r.hasWithinMillis() && r.hasReplyTo());
         Consistency consistency =
@@ -234,45 +252,40 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                         Consistency.Kind.valueOf(r.getConsistency()),
                         Term.of(r.getEpoch()),
                         Index.of(r.getIndex()));
-        return new ClientWire.ReadRequest(
-                r.getId(),
-                consistency,
-                ProtoValues.payload(r.getQuery()),
-                r.getWithinMillis(),
-                refs.ref(r.getReplyTo()));
+        Operation query = new Operation.Query(ProtoValues.payload(r.getQuery()), consistency);
+        return request(r.getId(), r.getWithinMillis(), r.getReplyTo(), query);
     }
 
-    private ClientWire.SessionRequest request(ClientProto.AskedInSession r) {
+    private ClientWire.Request request(ClientProto.AskedInSession r) {
         ProtoValues.present(r.hasId() && r.hasSession() && r.hasPayload());
         ProtoValues.present(r.hasWithinMillis() && r.hasReplyTo());
-        return new ClientWire.SessionRequest(
-                r.getId(),
-                SessionFormat.inSession(r.getSession()),
-                ProtoValues.payload(r.getPayload()),
-                r.getWithinMillis(),
-                refs.ref(r.getReplyTo()),
-                Metadata.ofPairs(r.getMetadataList()));
+        Operation command =
+                new Operation.Command(
+                        ProtoValues.payload(r.getPayload()),
+                        Optional.of(SessionFormat.inSession(r.getSession())),
+                        Metadata.ofPairs(r.getMetadataList()));
+        return request(r.getId(), r.getWithinMillis(), r.getReplyTo(), command);
     }
 
-    private ClientWire.OpenSessionRequest request(ClientProto.AskedForSession r) {
+    private ClientWire.Request request(ClientProto.AskedForSession r) {
         ProtoValues.present(r.hasId() && r.hasWithinMillis() && r.hasReplyTo());
-        return new ClientWire.OpenSessionRequest(
-                r.getId(), r.getWithinMillis(), refs.ref(r.getReplyTo()));
+        return request(r.getId(), r.getWithinMillis(), r.getReplyTo(), new Operation.OpenSession());
     }
 
-    private ClientWire.PartitionRequest request(ClientProto.AskedOfPartition r) {
+    private ClientWire.Request request(ClientProto.AskedOfPartition r) {
         ProtoValues.present(r.hasId() && r.hasWithinMillis() && r.hasReplyTo());
-        return new ClientWire.PartitionRequest(
-                r.getId(), r.getTakesSnapshot(), r.getWithinMillis(), refs.ref(r.getReplyTo()));
+        Operation operation = r.getTakesSnapshot() ? new Operation.Mark() : new Operation.Members();
+        return request(r.getId(), r.getWithinMillis(), r.getReplyTo(), operation);
     }
 
-    private ClientWire.WatchRequest request(ClientProto.AskedToWatch r) {
+    private ClientWire.Request request(ClientProto.AskedToWatch r) {
         ProtoValues.present(r.hasId() && r.hasWatch() && r.hasWithinMillis() && r.hasReplyTo());
-        return new ClientWire.WatchRequest(
-                r.getId(),
-                ProtoValues.payload(r.getWatch()),
-                r.getWithinMillis(),
-                refs.ref(r.getReplyTo()));
+        Operation watch = new Operation.Watch(ProtoValues.payload(r.getWatch()));
+        return request(r.getId(), r.getWithinMillis(), r.getReplyTo(), watch);
+    }
+
+    private ClientWire.Request request(long id, long millis, String replyTo, Operation operation) {
+        return new ClientWire.Request(id, millis, refs.ref(replyTo), operation);
     }
 
     private static ClientWire.Response response(ClientProto.Answered r) {

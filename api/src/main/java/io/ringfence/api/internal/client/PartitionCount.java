@@ -3,6 +3,7 @@ package io.ringfence.api.internal.client;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
@@ -61,7 +62,9 @@ final class PartitionCount {
     private synchronized CompletableFuture<Outcome<Integer>> current() {
         if (attempt.isDone() && !(attempt.join() instanceof Outcome.Done<Integer>)) {
             attempt =
-                    table.queryRaw(Partition.COUNT_QUERY, Consistency.LOCAL, ATTEMPT)
+                    table.send(
+                                    new Operation.Query(Partition.COUNT_QUERY, Consistency.LOCAL),
+                                    ATTEMPT)
                             .thenApply(this::count)
                             .thenCompose(this::paced)
                             .toCompletableFuture();

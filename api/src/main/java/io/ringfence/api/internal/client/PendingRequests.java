@@ -1,6 +1,7 @@
 package io.ringfence.api.internal.client;
 
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
@@ -55,6 +56,15 @@ public final class PendingRequests<T> {
             long due,
             int sent,
             boolean maybeApplied) {
+        public Operation operation() {
+            return request.operation();
+        }
+
+        /** Whether it can go to another receiver while the first may still act on it. */
+        private boolean isRepeatable() {
+            return !operation().isWrite() || operation().isRepeatableWrite();
+        }
+
         private PendingRequest<T> at(T target, long nowMillis) {
             long again = nowMillis + (RESEND_MILLIS << Math.min(sent, DOUBLINGS_MAX));
             return moved(Optional.of(target), reason, again, sent + 1, maybeApplied);
@@ -71,7 +81,7 @@ public final class PendingRequests<T> {
 
         /** The previous receiver may still act on the request. */
         private PendingRequest<T> requeuedInDoubt(String why, long due) {
-            return moved(Optional.empty(), why, due, sent, request.isWrite());
+            return moved(Optional.empty(), why, due, sent, operation().isWrite());
         }
 
         private PendingRequest<T> moved(
@@ -118,7 +128,8 @@ public final class PendingRequests<T> {
 
     /** Whether the request fits below both limits. Otherwise it is rejected as overloaded. */
     public boolean admits(ClientRequest request, int countMax, long bytesMax, Duration retry) {
-        if (size() < countMax && WaitingBytes.fits(request.payload(), bytes, bytesMax)) return true;
+        Payload payload = request.operation().payload();
+        if (size() < countMax && WaitingBytes.fits(payload, bytes, bytesMax)) return true;
         request.outcome()
                 .accept(WaitingBytes.overloaded("requests", size(), bytes, retry.toMillis()));
         return false;
@@ -196,14 +207,14 @@ public final class PendingRequests<T> {
         TreeMap<Long, PendingRequest<T>> where = paused.containsKey(id) ? paused : waiting;
         PendingRequest<T> pending = where.get(id);
         if (pending == null || !(outcome instanceof Outcome.Done<Payload>)) return;
-        if (pending.request().session().isEmpty()) return;
+        if (pending.operation().session().isEmpty()) return;
         where.remove(id);
         complete(pending, outcome);
     }
 
     /** Whether a repeatable write has to be resent after this outcome. */
     private static boolean needsResend(PendingRequest<?> pending, Outcome<Payload> outcome) {
-        if (!pending.request().repeatableWrite()) return false;
+        if (!pending.operation().isRepeatableWrite()) return false;
         if (outcome instanceof Outcome.Unknown<Payload>) return true;
         if (!pending.maybeApplied() || !(outcome instanceof Outcome.Rejected<Payload> o)) {
             return false;
@@ -255,7 +266,7 @@ public final class PendingRequests<T> {
     public void gone(Object target, String reason) {
         for (PendingRequest<T> pending : inFlightTo(target)) {
             inFlight.remove(pending.id());
-            if (pending.request().repeatable()) requeue(pending, reason);
+            if (pending.isRepeatable()) requeue(pending, reason);
             else complete(pending, new Outcome.Unknown<>(reason));
         }
     }
@@ -291,7 +302,7 @@ public final class PendingRequests<T> {
 
     private void takeBack(List<PendingRequest<T>> all, String reason) {
         for (PendingRequest<T> pending : all) {
-            if (!pending.request().repeatable()) continue;
+            if (!pending.isRepeatable()) continue;
             inFlight.remove(pending.id());
             requeue(pending, reason);
         }
@@ -342,7 +353,7 @@ public final class PendingRequests<T> {
 
     /** The outcome of a request in flight that gets no response. */
     private static Outcome<Payload> withoutResponse(PendingRequest<?> pending, String reason) {
-        return pending.request().isWrite() ? new Outcome.Unknown<>(reason) : notServing(reason);
+        return pending.operation().isWrite() ? new Outcome.Unknown<>(reason) : notServing(reason);
     }
 
     /** Requeues the requests whose backoff is over, and repeatable writes that got no response. */
@@ -354,7 +365,7 @@ public final class PendingRequests<T> {
         }
         List<PendingRequest<T>> timedOut =
                 inFlight.values().stream()
-                        .filter(e -> e.due() <= nowMillis && e.request().repeatableWrite())
+                        .filter(e -> e.due() <= nowMillis && e.operation().isRepeatableWrite())
                         .toList();
         for (PendingRequest<T> pending : timedOut) {
             inFlight.remove(pending.id());

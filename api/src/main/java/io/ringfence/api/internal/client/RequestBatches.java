@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.PendingRequests.PendingRequest;
 import io.ringfence.api.internal.proto.ClientProto;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.protocol.Payload;
 import java.io.NotSerializableException;
@@ -37,22 +38,21 @@ public final class RequestBatches {
     public static <T> List<List<PendingRequest<T>>> of(
             List<PendingRequest<T>> waiting, boolean acceptsBatches) {
         return acceptsBatches
-                ? split(waiting, pending -> size(pending.request()))
+                ? split(waiting, pending -> size(pending.operation()))
                 : waiting.stream().map(List::of).toList();
     }
 
     /** The size of the batch's payloads in bytes. */
     public static <T> long bytes(List<PendingRequest<T>> batch) {
         long bytes = 0;
-        for (PendingRequest<T> each : batch) bytes += each.request().sizeBytes();
+        for (PendingRequest<T> each : batch) bytes += each.operation().sizeBytes();
         return bytes;
     }
 
     /** A request that older versions do not know goes alone, or they would drop its whole batch. */
-    private static int size(ClientRequest request) {
-        boolean alone =
-                request.isMembershipRequest() || request.kind() == ClientRequest.Kind.ACTIVATE;
-        return alone ? BYTES_MAX + 1 : request.sizeBytes();
+    private static int size(Operation operation) {
+        boolean alone = operation.isAboutMembers() || operation instanceof Operation.Activate;
+        return alone ? BYTES_MAX + 1 : operation.sizeBytes();
     }
 
     /** Splits the items, in order, into parts that each fit one message. Sizes are in bytes. */

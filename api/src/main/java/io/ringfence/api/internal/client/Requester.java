@@ -6,7 +6,7 @@ import io.ringfence.api.Consistency;
 import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
-import io.ringfence.api.internal.client.ClientRequest.Kind;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.protocol.EntryId;
@@ -99,33 +99,15 @@ public final class Requester<C, R> {
 
     CompletionStage<Outcome<R>> command(
             C command, Optional<InSession> in, Metadata metadata, Duration within) {
-        return request(
-                command,
-                payload ->
-                        send(
-                                Kind.COMMAND,
-                                payload,
-                                in,
-                                Consistency.LINEARIZABLE,
-                                metadata,
-                                within));
+        return request(command, payload -> new Operation.Command(payload, in, metadata), within);
     }
 
     public CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within) {
-        return request(
-                query,
-                payload ->
-                        send(
-                                Kind.QUERY,
-                                payload,
-                                Optional.empty(),
-                                consistency,
-                                Metadata.NONE,
-                                within));
+        return request(query, payload -> new Operation.Query(payload, consistency), within);
     }
 
     private CompletionStage<Outcome<R>> request(
-            C request, Function<Payload, CompletionStage<Outcome<Payload>>> send) {
+            C request, Function<Payload, Operation> operation, Duration within) {
         Payload payload;
         try {
             payload = Payload.wrap(codec.encodeCommand(request));
@@ -135,7 +117,7 @@ public final class Requester<C, R> {
         if (payload.size() > commandBytesMax) {
             return rejected(new Rejection.TooLarge(payload.size(), commandBytesMax));
         }
-        return send.apply(payload).thenApply(this::decoded);
+        return send(operation.apply(payload), within).thenApply(this::decoded);
     }
 
     /** What the command counts while it waits. If it cannot be encoded, sending it reports that. */
@@ -148,51 +130,32 @@ public final class Requester<C, R> {
     }
 
     public CompletionStage<Outcome<OpenedSession>> openSession(Duration within) {
-        return requestRaw(Kind.OPEN_SESSION, Payload.EMPTY, within)
+        return send(new Operation.OpenSession(), within)
                 .thenApply(o -> mapped(o, Requester::opened));
     }
 
     public CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within) {
-        return requestRaw(Kind.CLOSE_SESSION, SessionFormat.encode(session), within)
-                .thenApply(Requester::entry);
+        return requestEntry(new Operation.CloseSession(SessionFormat.encode(session)), within);
     }
 
     private static OpenedSession opened(Outcome.Done<Payload> done) {
         return SessionFormat.opened(done.result(), done.at());
     }
 
-    /** Sends an administrative request whose result is an entry id. */
-    public CompletionStage<Outcome<EntryId>> requestRaw(Kind kind, Duration within) {
-        return requestRaw(kind, Payload.EMPTY, within).thenApply(Requester::entry);
-    }
-
-    /** Sends a request whose payload and result do not pass through the codec. */
-    public CompletionStage<Outcome<Payload>> requestRaw(
-            Kind kind, Payload payload, Duration within) {
-        return send(
-                kind, payload, Optional.empty(), Consistency.LINEARIZABLE, Metadata.NONE, within);
+    /** Sends a request whose result is an entry id. */
+    public CompletionStage<Outcome<EntryId>> requestEntry(Operation operation, Duration within) {
+        return send(operation, within).thenApply(Requester::entry);
     }
 
     /** Sends a command that is already encoded. */
     public CompletionStage<Outcome<Payload>> submitRaw(
             Payload command, Metadata metadata, Duration within) {
-        return send(
-                Kind.COMMAND,
-                command,
-                Optional.empty(),
-                Consistency.LINEARIZABLE,
-                metadata,
-                within);
-    }
-
-    CompletionStage<Outcome<Payload>> queryRaw(
-            Payload query, Consistency consistency, Duration within) {
-        return send(Kind.QUERY, query, Optional.empty(), consistency, Metadata.NONE, within);
+        return send(new Operation.Command(command, Optional.empty(), metadata), within);
     }
 
     /** Long-polls a node. {@link WatchFormat} encodes the payload. */
     CompletionStage<Outcome<Payload>> watch(Payload watch, Duration within) {
-        return requestRaw(Kind.WATCH, watch, within);
+        return send(new Operation.Watch(watch), within);
     }
 
     /** Whether the actor system has terminated. */
@@ -204,28 +167,15 @@ public final class Requester<C, R> {
         return codec;
     }
 
-    private CompletionStage<Outcome<Payload>> send(
-            Kind kind,
-            Payload payload,
-            Optional<InSession> in,
-            Consistency consistency,
-            Metadata metadata,
-            Duration within) {
+    /** Sends a request whose payload and result do not pass through the codec. */
+    public CompletionStage<Outcome<Payload>> send(Operation operation, Duration within) {
         if (terminated.isDone()) return rejected(new Rejection.NotServing(ENDED));
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         Consumer<Outcome<Payload>> complete = response -> callbacks.complete(outcome, response);
-        ClientRequest request =
-                new ClientRequest(
-                        kind,
-                        payload,
-                        in,
-                        consistency,
-                        Deadline.bounded(within),
-                        complete,
-                        metadata);
+        ClientRequest request = new ClientRequest(operation, Deadline.bounded(within), complete);
         receiver.accept(request);
         long limit = request.within().toNanos() + GRACE.toNanos();
-        callbacks.completeAfter(outcome, request.isWrite() ? LATE_WRITE : LATE_READ, limit);
+        callbacks.completeAfter(outcome, operation.isWrite() ? LATE_WRITE : LATE_READ, limit);
         return outcome;
     }
 

@@ -30,7 +30,7 @@ public final class WaitingBytes {
     }
 
     static long of(ClientRequest request) {
-        return (long) OVERHEAD_BYTES + request.sizeBytes();
+        return (long) OVERHEAD_BYTES + request.operation().sizeBytes();
     }
 
     public static long of(Payload payload) {

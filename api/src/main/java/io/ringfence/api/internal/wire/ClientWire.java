@@ -1,12 +1,9 @@
 package io.ringfence.api.internal.wire;
 
 import akka.actor.typed.ActorRef;
-import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientSerializer;
-import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.effects.Metadata;
 import java.util.List;
 
 /** A message between a service and a node, which {@link ClientSerializer} serializes. */
@@ -41,84 +38,9 @@ public sealed interface ClientWire {
      */
     record ProcessEnded(String address) implements ToService {}
 
-    sealed interface Request extends ToNode {
-        /** The service's number for the request. */
-        long id();
-
-        long withinMillis();
-
-        ActorRef<ToService> replyTo();
-    }
-
-    /**
-     * A command outside a session, or a query.
-     *
-     * @param isWrite whether it is a command
-     * @param closes whether it instead closes the session that the payload names. Older versions
-     *     treat it as a query that has no effect
-     */
-    record PlainRequest(
-            long id,
-            boolean isWrite,
-            boolean closes,
-            Payload payload,
-            long withinMillis,
-            ActorRef<ToService> replyTo,
-            Metadata metadata)
-            implements Request {
-        public PlainRequest(
-                long id,
-                boolean isWrite,
-                boolean closes,
-                Payload payload,
-                long withinMillis,
-                ActorRef<ToService> replyTo) {
-            this(id, isWrite, closes, payload, withinMillis, replyTo, Metadata.NONE);
-        }
-    }
-
-    /** A query that allows an older state, or needs a given entry. */
-    record ReadRequest(
-            long id,
-            Consistency consistency,
-            Payload query,
-            long withinMillis,
-            ActorRef<ToService> replyTo)
-            implements Request {}
-
-    record SessionRequest(
-            long id,
-            InSession session,
-            Payload payload,
-            long withinMillis,
-            ActorRef<ToService> replyTo,
-            Metadata metadata)
-            implements Request {
-        public SessionRequest(
-                long id,
-                InSession session,
-                Payload payload,
-                long withinMillis,
-                ActorRef<ToService> replyTo) {
-            this(id, session, payload, withinMillis, replyTo, Metadata.NONE);
-        }
-    }
-
-    record OpenSessionRequest(long id, long withinMillis, ActorRef<ToService> replyTo)
-            implements Request {}
-
-    /**
-     * A request that only partitions get, so every node that receives it supports it.
-     *
-     * @param takesSnapshot whether it requests a snapshot, instead of the members
-     */
-    record PartitionRequest(
-            long id, boolean takesSnapshot, long withinMillis, ActorRef<ToService> replyTo)
-            implements Request {}
-
-    /** A long poll on the node. {@link WatchFormat} encodes what is watched. */
-    record WatchRequest(long id, Payload watch, long withinMillis, ActorRef<ToService> replyTo)
-            implements Request {}
+    /** The {@code id} is the service's number for the request. */
+    record Request(long id, long withinMillis, ActorRef<ToService> replyTo, Operation operation)
+            implements ToNode {}
 
     /**
      * Requests that were waiting at the same time, in their order.

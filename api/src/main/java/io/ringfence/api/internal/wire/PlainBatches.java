@@ -4,10 +4,12 @@ import static io.ringfence.api.internal.wire.FieldWriter.FIXED_BYTES;
 import static io.ringfence.api.internal.wire.FieldWriter.delimitedBytes;
 
 import akka.actor.typed.ActorRef;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Metadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,24 +26,22 @@ public final class PlainBatches {
 
     private PlainBatches() {}
 
-    /** Null unless the request is a command or a linearizable query, without metadata. */
-    private static Payload payload(ClientWire.Request request) {
-        if (request instanceof ClientWire.SessionRequest m && m.metadata().isEmpty()) {
-            return m.payload();
-        }
-        return request instanceof ClientWire.PlainRequest m && !m.closes() && m.metadata().isEmpty()
-                ? m.payload()
-                : null;
+    /** Whether it is a command without metadata, or a linearizable query. */
+    private static boolean isPlain(Operation operation) {
+        return operation instanceof Operation.Command command
+                ? command.metadata().isEmpty()
+                : operation instanceof Operation.Query query
+                        && query.consistency().equals(Consistency.LINEARIZABLE);
     }
 
     private static Payload manifest(ClientWire.Request m) {
-        return m instanceof ClientWire.SessionRequest ? SESSION_MANIFEST : REQUEST_MANIFEST;
+        return m.operation().session().isPresent() ? SESSION_MANIFEST : REQUEST_MANIFEST;
     }
 
     private static int requestBytes(ClientWire.Request m, Payload replyTo) {
         return 2 * FIXED_BYTES
-                + (m instanceof ClientWire.SessionRequest ? FieldWriter.SESSION_BYTES : FLAG_BYTES)
-                + delimitedBytes(payload(m).size())
+                + (m.operation().session().isPresent() ? FieldWriter.SESSION_BYTES : FLAG_BYTES)
+                + delimitedBytes(m.operation().payload().size())
                 + delimitedBytes(replyTo.size());
     }
 
@@ -55,7 +55,7 @@ public final class PlainBatches {
         Payload replyTo = Payload.utf8(refs.text(service));
         int size = FLAG_BYTES;
         for (ClientWire.Request m : batch.requests()) {
-            if (payload(m) == null || !m.replyTo().equals(service)) return Optional.empty();
+            if (!isPlain(m.operation()) || !m.replyTo().equals(service)) return Optional.empty();
             size += delimitedBytes(oneBytes(m, requestBytes(m, replyTo)));
         }
         FieldWriter out = new FieldWriter(size);
@@ -63,9 +63,10 @@ public final class PlainBatches {
             int requestSize = requestBytes(m, replyTo);
             out.message(1, oneBytes(m, requestSize)).bytes(1, manifest(m)).message(2, requestSize);
             out.fixed(1, m.id());
-            if (m instanceof ClientWire.SessionRequest s) out.session(2, s.session());
-            else out.varint(2, ((ClientWire.PlainRequest) m).isWrite() ? 1 : 0);
-            out.bytes(3, payload(m)).fixed(4, m.withinMillis()).bytes(5, replyTo);
+            Operation operation = m.operation();
+            if (operation.session().isPresent()) out.session(2, operation.session().get());
+            else out.varint(2, operation instanceof Operation.Command ? 1 : 0);
+            out.bytes(3, operation.payload()).fixed(4, m.withinMillis()).bytes(5, replyTo);
         }
         return Optional.of(out.varint(2, 1).toByteArray());
     }
@@ -95,12 +96,12 @@ public final class PlainBatches {
                 in.expect(in.bytes(5).equals(replyTo));
             }
             in.end(end);
-            all.add(
-                    inSession
-                            ? new ClientWire.SessionRequest(
-                                    id, session, payload, withinMillis, service)
-                            : new ClientWire.PlainRequest(
-                                    id, changes, false, payload, withinMillis, service));
+            Operation operation =
+                    changes
+                            ? new Operation.Command(
+                                    payload, Optional.ofNullable(session), Metadata.NONE)
+                            : new Operation.Query(payload, Consistency.LINEARIZABLE);
+            all.add(new ClientWire.Request(id, withinMillis, service, operation));
         }
         in.expect(in.varint(2) == 1 && !all.isEmpty());
         return in.matched() ? Optional.of(new ClientWire.Batch(all, true)) : Optional.empty();

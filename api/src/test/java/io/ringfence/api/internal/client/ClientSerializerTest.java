@@ -8,21 +8,27 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRefResolver;
 import akka.serialization.SerializationExtension;
 import akka.serialization.SerializerWithStringManifest;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.proto.ClientProto;
 import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.OutcomeFormat;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Metadata;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -37,6 +43,10 @@ class ClientSerializerTest {
                     SerializationExtension.get(KIT.system())
                             .serializerByIdentity()
                             .apply(ClientSerializer.IDENTIFIER);
+
+    private static final Payload X = Payload.utf8("x");
+    private static final InSession SESSION = new InSession(EntryId.of(3, 4), 12, 9);
+    private static final Metadata METADATA = Metadata.of(Map.of("k", "v"));
 
     private final TestProbe<ClientWire.ToNode> gateway = KIT.createTestProbe();
     private final TestProbe<ClientWire.ToService> service = KIT.createTestProbe();
@@ -63,37 +73,34 @@ class ClientSerializerTest {
         return outcomes;
     }
 
+    private ClientWire.Request request(Operation operation) {
+        return new ClientWire.Request(-1, 9, service.getRef(), operation);
+    }
+
     private List<ClientWire> samples() {
         List<ClientWire> samples = new ArrayList<>();
         samples.add(new ClientWire.Connect(service.getRef(), true));
         samples.add(new ClientWire.ProcessEnded("akka://test@127.0.0.1:25520"));
         samples.add(new ClientWire.Connected(gateway.getRef(), true, true));
-        Payload payload = Payload.utf8("x");
-        samples.add(new ClientWire.PlainRequest(1, true, false, payload, 3_000, service.getRef()));
-        samples.add(new ClientWire.PlainRequest(2, false, true, payload, 3_000, service.getRef()));
-        samples.add(
-                new ClientWire.PlainRequest(-1, false, false, Payload.EMPTY, 0, service.getRef()));
-        InSession session = new InSession(EntryId.of(3, 4), 12, 9);
-        samples.add(new ClientWire.SessionRequest(2, session, payload, 9, service.getRef()));
-        samples.add(new ClientWire.OpenSessionRequest(3, 9, service.getRef()));
-        samples.add(new ClientWire.WatchRequest(4, payload, 9, service.getRef()));
-        samples.add(new ClientWire.PartitionRequest(6, true, 9, service.getRef()));
-        samples.add(
-                new ClientWire.Batch(
-                        List.of(
-                                new ClientWire.PlainRequest(
-                                        4, true, false, payload, 9, service.getRef()),
-                                new ClientWire.OpenSessionRequest(5, 9, service.getRef())),
-                        true));
-        for (Consistency consistency :
-                List.of(
-                        Consistency.LOCAL,
-                        Consistency.atLeast(7),
-                        Consistency.atLeast(EntryId.of(3, 7)))) {
-            samples.add(new ClientWire.ReadRequest(4, consistency, payload, 9, service.getRef()));
-        }
-        Outcome<Payload> old = new Outcome.Done<>(payload, EntryId.of(3, 4), 1_500);
-        samples.add(new ClientWire.Response(5, old));
+        List<ClientWire.Request> requests =
+                Stream.of(
+                                new Operation.Command(X),
+                                new Operation.Command(X, Optional.of(SESSION), METADATA),
+                                new Operation.Query(Payload.EMPTY, Consistency.LINEARIZABLE),
+                                new Operation.Query(X, Consistency.LEASE),
+                                new Operation.Query(X, Consistency.LOCAL),
+                                new Operation.Query(X, Consistency.atLeast(7)),
+                                new Operation.Query(X, Consistency.atLeast(EntryId.of(3, 7))),
+                                new Operation.OpenSession(),
+                                new Operation.CloseSession(X),
+                                new Operation.Watch(X),
+                                new Operation.Mark(),
+                                new Operation.Members())
+                        .map(this::request)
+                        .toList();
+        samples.addAll(requests);
+        samples.add(new ClientWire.Batch(requests, true));
+        samples.add(new ClientWire.Response(5, new Outcome.Done<>(X, EntryId.of(3, 4), 1_500)));
         List<ClientWire.Response> all = new ArrayList<>();
         for (Outcome<Payload> outcome : outcomes()) {
             all.add(new ClientWire.Response(Long.MIN_VALUE, outcome));
@@ -107,8 +114,7 @@ class ClientSerializerTest {
     void everyMessageTypeHasASample() {
         assertThat(samples())
                 .extracting(Object::getClass)
-                .contains(ClientWire.Connect.class, ClientWire.Batch.class)
-                .contains(ClientWire.Request.class.getPermittedSubclasses())
+                .contains(ClientWire.ToNode.class.getPermittedSubclasses())
                 .contains(ClientWire.ToService.class.getPermittedSubclasses());
         List<Class<?>> rejections = new ArrayList<>();
         for (Outcome<Payload> outcome : outcomes()) {
@@ -149,6 +155,40 @@ class ClientSerializerTest {
         byte[] older = ClientProto.Knock.newBuilder().setReplyTo(ears).build().toByteArray();
         assertThat(SERIALIZER.fromBinary(older, "C1:Knock"))
                 .isEqualTo(new ClientWire.Connect(service.getRef(), false));
+    }
+
+    @Test
+    void operationsThatShareAMessageDifferInTheFlagsThatEarlierBuildsRead()
+            throws NotSerializableException {
+        String replyTo = ActorRefResolver.get(KIT.system()).toSerializationFormat(service.getRef());
+        ClientProto.Asked query =
+                ClientProto.Asked.newBuilder()
+                        .setId(-1)
+                        .setChanges(false)
+                        .setPayload(ByteString.copyFromUtf8("x"))
+                        .setWithinMillis(9)
+                        .setReplyTo(replyTo)
+                        .build();
+        assertSentAs(
+                new Operation.Query(X, Consistency.LINEARIZABLE), "C1:Asked", query.toBuilder());
+        assertSentAs(new Operation.CloseSession(X), "C1:Asked", query.toBuilder().setCloses(true));
+        assertSentAs(
+                new Operation.Command(X, Optional.empty(), METADATA),
+                "C1:Asked",
+                query.toBuilder().setChanges(true).addMetadata("k").addMetadata("v"));
+        ClientProto.AskedOfPartition.Builder members =
+                ClientProto.AskedOfPartition.newBuilder()
+                        .setId(-1)
+                        .setWithinMillis(9)
+                        .setReplyTo(replyTo);
+        assertSentAs(new Operation.Members(), "C1:AskedOfPartition", members);
+        assertSentAs(new Operation.Mark(), "C1:AskedOfPartition", members.setTakesSnapshot(true));
+    }
+
+    private void assertSentAs(Operation operation, String manifest, MessageLite.Builder record)
+            throws NotSerializableException {
+        assertThat(SERIALIZER.manifest(request(operation))).isEqualTo(manifest);
+        assertBytes(request(operation), record.build().toByteArray());
     }
 
     @Test
@@ -205,21 +245,23 @@ class ClientSerializerTest {
                                 EntryId.of(3, 1 + chance.nextLong(1L << 60)),
                                 9 + round,
                                 1 + chance.nextInt(9));
+                List<Operation> plain =
+                        List.of(
+                                new Operation.Command(payload),
+                                new Operation.Command(payload, Optional.of(session), Metadata.NONE),
+                                new Operation.Query(payload, Consistency.LINEARIZABLE));
+                List<Operation> others =
+                        List.of(
+                                new Operation.CloseSession(payload),
+                                new Operation.Command(payload, Optional.of(session), METADATA),
+                                new Operation.Query(payload, Consistency.LEASE));
+                Operation operation = (rare ? others : plain).get(chance.nextInt(3));
                 requests.add(
-                        chance.nextBoolean()
-                                ? new ClientWire.SessionRequest(
-                                        chance.nextLong(),
-                                        session,
-                                        payload,
-                                        chance.nextInt(9_000),
-                                        service.getRef())
-                                : new ClientWire.PlainRequest(
-                                        chance.nextLong(),
-                                        chance.nextBoolean(),
-                                        rare,
-                                        payload,
-                                        chance.nextInt(9_000),
-                                        service.getRef()));
+                        new ClientWire.Request(
+                                chance.nextLong(),
+                                chance.nextInt(9_000),
+                                service.getRef(),
+                                operation));
                 EntryId at = EntryId.of(1 + chance.nextInt(300), 1 + chance.nextLong(1L << 60));
                 answers.add(
                         new ClientWire.Response(

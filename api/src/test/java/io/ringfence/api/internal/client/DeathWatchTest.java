@@ -23,6 +23,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
@@ -187,8 +188,7 @@ class DeathWatchTest {
         Config settings = here.settings().config().getConfig("ringfence.client");
         CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
         ClientRequest write =
-                new ClientRequest(
-                        ClientRequest.Kind.COMMAND, Payload.EMPTY, TIMEOUT, outcome::complete);
+                new ClientRequest(new Operation.Command(Payload.EMPTY), TIMEOUT, outcome::complete);
         here.systemActorOf(
                         ClientActor.create("g", settings, WaitingBytes::ofGroup),
                         "service",
@@ -207,7 +207,7 @@ class DeathWatchTest {
                                         .tell(
                                                 new ClientWire.Connected(
                                                         context.getSelf(), true, true));
-                            } else if (message instanceof ClientWire.PlainRequest m) {
+                            } else if (message instanceof ClientWire.Request m) {
                                 context.scheduleOnce(
                                         SILENCE,
                                         m.replyTo(),

@@ -2,15 +2,19 @@ package io.ringfence.api.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Metadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +35,9 @@ class PendingRequestsTest {
         Duration within = Duration.ofMillis(100);
         pendingRequests.add(
                 new ClientRequest(
-                        changes ? ClientRequest.Kind.COMMAND : ClientRequest.Kind.QUERY,
-                        Payload.EMPTY,
+                        changes
+                                ? new Operation.Command(Payload.EMPTY)
+                                : new Operation.Query(Payload.EMPTY, Consistency.LINEARIZABLE),
                         within,
                         outcomes::add),
                 1_000);
@@ -67,8 +72,7 @@ class PendingRequestsTest {
         Outcome<Payload> noRoom =
                 new Outcome.Rejected<>(new Rejection.Overloaded(0, "no room", false));
         pendingRequests.add(
-                new ClientRequest(ClientRequest.Kind.COMMAND, Payload.EMPTY, WITHIN, outcomes::add),
-                0);
+                new ClientRequest(new Operation.Command(Payload.EMPTY), WITHIN, outcomes::add), 0);
         long id = pendingRequests.assignAllTo("L1").get(0).id();
         pendingRequests.settle(id, noRoom);
         assertThat(pendingRequests.assignAllTo("L1")).as("not at once").isEmpty();
@@ -86,7 +90,7 @@ class PendingRequestsTest {
     @DisplayName("C7 a watch moves to another node when its node is gone or unreachable")
     void aWatchMovesToAnotherNode() {
         pendingRequests.add(
-                new ClientRequest(ClientRequest.Kind.WATCH, Payload.EMPTY, WITHIN, outcomes::add),
+                new ClientRequest(new Operation.Watch(Payload.EMPTY), WITHIN, outcomes::add),
                 1_000);
         assertThat(pendingRequests.assignAllTo("r1")).hasSize(1);
         pendingRequests.gone("r1", GONE);
@@ -176,7 +180,11 @@ class PendingRequestsTest {
     private long addInSession() {
         InSession session = new InSession(EntryId.of(1, 1), 1, 1);
         pendingRequests.add(
-                ClientRequest.inSession(session, Payload.EMPTY, WITHIN, outcomes::add), 1_000);
+                new ClientRequest(
+                        new Operation.Command(Payload.EMPTY, Optional.of(session), Metadata.NONE),
+                        WITHIN,
+                        outcomes::add),
+                1_000);
         return pendingRequests.assignAllTo("L1").get(0).id();
     }
 

@@ -3,6 +3,7 @@ package io.ringfence.api.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.api.internal.client.PendingRequests.PendingRequest;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
 import java.util.Arrays;
@@ -19,10 +20,7 @@ class RequestBatchesTest {
             Payload payload = Payload.wrap(new byte[size]);
             pendingRequests.add(
                     new ClientRequest(
-                            ClientRequest.Kind.COMMAND,
-                            payload,
-                            Duration.ofSeconds(1),
-                            outcome -> {}),
+                            new Operation.Command(payload), Duration.ofSeconds(1), outcome -> {}),
                     0);
         }
         return pendingRequests.assignAllTo("L1");
