@@ -200,7 +200,8 @@ public record ReplicaSetup<C, R>(
      * again each time that the node has to rejoin its cluster. The seed nodes name the same actor
      * system. {@code docs/use/existing-cluster.md} lists what Ringfence changes there.
      *
-     * @param creating called by the host's thread, one call at a time
+     * @param creating called by the host's thread, one call at a time. Do not interrupt {@link
+     *     #start} meanwhile: Akka does not terminate an actor system whose creation is interrupted
      */
     public ReplicaSetup<C, R> withSystem(Function<ActorSystemSetup, ActorSystem<?>> creating) {
         return new ReplicaSetup<>(

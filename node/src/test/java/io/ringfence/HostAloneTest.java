@@ -6,9 +6,13 @@ import static io.ringfence.ReplicaHostTest.value;
 import static io.ringfence.TestMember.TIMEOUT;
 import static java.lang.Thread.State.TIMED_WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.setup.ActorSystemSetup;
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
@@ -147,6 +151,40 @@ class HostAloneTest {
         assertThat(created)
                 .hasSize(2)
                 .allSatisfy(system -> assertThat(system.getWhenTerminated()).isCompleted());
+    }
+
+    @Test
+    @Tag("ci")
+    void aStartThatIsInterruptedWhileItCreatesAnActorSystemTerminatesThatSystem() {
+        Interrupting.ONLY.starter = Thread.currentThread();
+        String extension = "akka.actor.typed.extensions = [\"%s\"]";
+        var setup = setup(extension.formatted(Interrupting.class.getName()));
+
+        assertThatThrownBy(setup::start).isInstanceOf(InterruptedException.class);
+
+        assertThat(Interrupting.ONLY.created.getWhenTerminated()).succeedsWithin(TIMEOUT);
+        assertThat(databases(root)).isEmpty();
+    }
+
+    /** Interrupts a thread during the creation of an actor system, and then waits, as Akka does. */
+    public static final class Interrupting extends ExtensionId<Extension> {
+        private static final Interrupting ONLY = new Interrupting();
+
+        private volatile Thread starter;
+        private volatile ActorSystem<?> created;
+
+        /** Called by Akka. */
+        public static Interrupting getInstance() {
+            return ONLY;
+        }
+
+        @Override
+        public Extension createExtension(ActorSystem<?> system) {
+            created = system;
+            starter.interrupt();
+            TestProbe.create(system).expectNoMessage(Duration.ofMillis(10));
+            return new Extension() {};
+        }
     }
 
     /** Counts the chunk store's threads, of which each actor system has two. */

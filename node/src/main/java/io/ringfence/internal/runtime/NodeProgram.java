@@ -7,6 +7,8 @@ import com.typesafe.config.Config;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /** What differs between the host of an application and the host of the standalone server. */
@@ -38,9 +40,20 @@ public interface NodeProgram {
      */
     default void check(Function<String, ReplicaState> stored) {}
 
-    /** Creates the next actor system. Its name is a part of every node's address. */
+    /**
+     * Creates the next actor system. Its name is a part of every node's address. Akka does not
+     * terminate an actor system whose creation is interrupted, so another thread creates it.
+     */
     default ActorSystem<?> create(ActorSystemSetup setup) {
-        return ActorSystem.create(Behaviors.empty(), "ringfence", setup);
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> ActorSystem.create(Behaviors.empty(), "ringfence", setup),
+                            work -> new Thread(work, "ringfence-start").start())
+                    .join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) throw error;
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
     }
 
     /** Called when the groups have started. The actor system may terminate meanwhile. */

@@ -181,7 +181,7 @@ public final class NodeRuntime {
         try {
             run.startGroups(groups);
             return run;
-        } catch (RuntimeException e) {
+        } catch (Exception e) { // Akka throws InterruptedException without declaring it
             shutdown.clearCurrent();
             run.system().terminate();
             throw e;
