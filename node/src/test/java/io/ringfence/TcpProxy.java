@@ -66,6 +66,8 @@ public final class TcpProxy implements AutoCloseable {
         while (!listener.isClosed()) {
             Connection connection = new Connection(listener.accept());
             connections.add(connection);
+            // A concurrent close may have missed this connection.
+            if (listener.isClosed()) connection.close();
             daemon(() -> connection.run(routes.apply(connection.client.getInetAddress())));
         }
     }

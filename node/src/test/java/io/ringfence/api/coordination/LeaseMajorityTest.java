@@ -12,6 +12,7 @@ import io.ringfence.TcpProxy;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
+import io.ringfence.machines.ListLeases;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,8 +79,13 @@ class LeaseMajorityTest {
 
     @BeforeEach
     void join() {
-        a.join(a);
+        a.join(a).awaitMembersUp(1);
         b.join(a);
+        // The resolver downs its own node if the group grants the lease too late.
+        group.query(new ListLeases("", "", 1));
+        // The resolver of a member that is still joining decides nothing.
+        a.awaitMembersUp(2);
+        b.awaitMembersUp(2);
         awaitMembers(a, 2);
         awaitMembers(b, 2);
         assertThat(hasTheLease(a) || hasTheLease(b)).isFalse();
