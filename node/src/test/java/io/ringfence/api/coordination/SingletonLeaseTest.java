@@ -21,13 +21,17 @@ import io.ringfence.Disk;
 import io.ringfence.TestMember;
 import io.ringfence.api.Outcome;
 import io.ringfence.machines.LeaseCommand.Release;
+import io.ringfence.machines.LeaseCommand.Renew;
 import io.ringfence.machines.LeaseListing;
+import io.ringfence.machines.LeaseReply.Fenced;
+import io.ringfence.machines.LeaseReply.Granted;
 import io.ringfence.machines.ListLeases;
 import io.ringfence.machines.TimestampCommand.Take;
 import io.ringfence.protocol.EntryId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -125,9 +129,12 @@ class SingletonLeaseTest {
     void aSingletonSurvivesTheGroupsLeader() {
         Report first = probe.receiveMessage(PATIENCE);
         assertThat(nodes.get(0).status().role()).isEqualTo("leader");
+        String name = held().name();
         nodes.get(0).close();
-        // Without renewals by the next leader, the lease would have expired by then.
-        probe.expectNoMessage(TIMEOUT.plusSeconds(2));
+        // The holder sends the second renewal only after the response to the first.
+        awaitRenewal(first.token());
+        awaitRenewal(first.token());
+        probe.expectNoMessage();
         assertThat(FencingTokens.get(first.at()).ofSingleton("jobs")).contains(first.token());
         assertThat(nodes.get(1).submit(new Take(1)))
                 .isInstanceOfSatisfying(
@@ -136,6 +143,9 @@ class SingletonLeaseTest {
 
         sender(first).crash();
         nodes.get(1).down(sender(first));
+        Renew briefly = new Renew(name, first.token(), OptionalLong.of(1));
+        nodes.get(1)
+                .await(() -> assertThat(nodes.get(1).write(briefly)).isInstanceOf(Fenced.class));
         Report next = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
         assertThat(next.at()).isNotSameAs(first.at());
         assertThat(next.token()).isGreaterThan(first.token());
@@ -147,8 +157,7 @@ class SingletonLeaseTest {
         Report first = probe.receiveMessage(PATIENCE);
         ActorRef<String> router =
                 first.at().systemActorOf(Routers.group(JOBS), "jobs-router", Props.empty());
-        LeaseListing held = (LeaseListing) nodes.get(0).query(new ListLeases("", "", 1));
-        nodes.get(0).write(new Release(held.items().get(0).name(), first.token()));
+        nodes.get(0).write(new Release(held().name(), first.token()));
 
         Report again = probe.fishForMessage(PATIENCE, SingletonLeaseTest::untilItBegins).get(0);
         assertThat(again.token()).isGreaterThan(first.token());
@@ -158,6 +167,19 @@ class SingletonLeaseTest {
                     router.tell("speak");
                     return probe.expectMessage(Duration.ofMillis(200), again);
                 });
+    }
+
+    private LeaseListing.Item held() {
+        return ((LeaseListing) nodes.get(1).query(new ListLeases("", "", 1))).items().get(0);
+    }
+
+    /** Extends the lease to an hour. The holder's next renewal sets its own TTL again. */
+    private void awaitRenewal(EntryId token) {
+        LeaseNode node = nodes.get(1);
+        OptionalLong hour = OptionalLong.of(Duration.ofHours(1).toMillis());
+        assertThat(node.write(new Renew(held().name(), token, hour))).isInstanceOf(Granted.class);
+        node.await(
+                () -> assertThat(held().expiresInMillis()).isLessThanOrEqualTo(TIMEOUT.toMillis()));
     }
 
     private static FishingOutcome untilItBegins(Report word) {
