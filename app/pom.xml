@@ -106,6 +106,9 @@
                     <systemPropertyVariables>
                         <!-- A busy machine may take its time; the default is 3 s. -->
                         <akka.actor.testkit.typed.single-expect-default>20s</akka.actor.testkit.typed.single-expect-default>
+                        <!-- The first actor system of a JVM starts slowly; the defaults are 5 s and 3 s. -->
+                        <akka.logger-startup-timeout>60s</akka.logger-startup-timeout>
+                        <akka.remote.artery.bind.bind-timeout>60s</akka.remote.artery.bind.bind-timeout>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

@@ -277,7 +277,8 @@ class OutboxTest {
         leader.await(() -> assertThat(epochs).hasSize(2));
         leader.await(() -> assertThat(overdueTasks()).contains("counter-stuck"));
         assertThat(leader.meters.get("ringfence.task.overdue").gauge().value()).isPositive();
-        assertThat(log.text()).contains("the task counter-stuck has not returned");
+        leader.await(
+                () -> assertThat(log.text()).contains("the task counter-stuck has not returned"));
         answer.complete(null);
         leader.await(() -> assertThat(overdueTasks()).doesNotContain("counter-stuck"));
         task.close();

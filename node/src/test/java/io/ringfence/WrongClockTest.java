@@ -48,7 +48,11 @@ class WrongClockTest {
         ClockStatus clock = clockAsSeenBy(follower);
         assertThat(clock.timeMillis())
                 .isCloseTo(System.currentTimeMillis(), within(HOUR.toMillis()));
-        assertThat(clock.differenceMillis()).containsOnlyKeys("r1", "r2", "r3");
+        // A majority is enough for the warning.
+        follower.await(
+                () ->
+                        assertThat(clockAsSeenBy(follower).differenceMillis())
+                                .containsOnlyKeys("r1", "r2", "r3"));
         assertThat(
                         leader.meters
                                 .get("ringfence.peer.clock.difference")

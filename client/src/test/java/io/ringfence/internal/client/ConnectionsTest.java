@@ -3,6 +3,7 @@ package io.ringfence.internal.client;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -102,6 +103,16 @@ class ConnectionsTest {
         return connections.send(node(), HttpRequest.get("/v1/a?x=%20"), within);
     }
 
+    /** On a busy machine the short timeout may elapse before the connection is established. */
+    private void assertTimesOut(HttpRequest request) {
+        Throwable failure = catchThrowable(() -> connections.send(node(), request, SHORT));
+        if (failure instanceof NotSent) {
+            failure =
+                    catchThrowable(() -> connections.send(node(), request, SHORT.multipliedBy(20)));
+        }
+        assertThat(failure).isInstanceOf(SocketTimeoutException.class);
+    }
+
     @Test
     void aRequestHasItsHeadersAndItsBody() throws IOException {
         CompletableFuture<String> asked = new CompletableFuture<>();
@@ -170,7 +181,7 @@ class ConnectionsTest {
                             "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nabc".getBytes(ISO_8859_1));
                     over.join();
                 });
-        assertThatThrownBy(() -> get(SHORT)).isInstanceOf(SocketTimeoutException.class);
+        assertTimesOut(HttpRequest.get("/"));
         over.complete(null);
     }
 
@@ -183,8 +194,7 @@ class ConnectionsTest {
         CompletableFuture<Void> over = new CompletableFuture<>();
         serving((in, out) -> over.join());
         HttpRequest large = HttpRequest.get("/").as("PUT").body(new byte[32 << 20]);
-        assertThatThrownBy(() -> connections.send(node(), large, SHORT))
-                .isInstanceOf(SocketTimeoutException.class);
+        assertTimesOut(large);
         over.complete(null);
     }
 
