@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -165,16 +166,7 @@ public record ReplicaSetup<C, R>(
 
     /** Replaces the overrides with the given settings. */
     public ReplicaSetup<C, R> withOverrides(Config settings) {
-        return new ReplicaSetup<>(
-                group,
-                directory,
-                settings,
-                database,
-                systems,
-                further,
-                metrics,
-                outboxes,
-                observations);
+        return changed(copy -> copy.overrides = settings);
     }
 
     /**
@@ -182,16 +174,7 @@ public record ReplicaSetup<C, R>(
      * the replica.
      */
     public ReplicaSetup<C, R> withDatabase(Database given) {
-        return new ReplicaSetup<>(
-                group,
-                directory,
-                overrides,
-                Optional.of(given),
-                systems,
-                further,
-                metrics,
-                outboxes,
-                observations);
+        return changed(copy -> copy.database = Optional.of(given));
     }
 
     /**
@@ -204,16 +187,7 @@ public record ReplicaSetup<C, R>(
      *     #start} meanwhile: Akka does not terminate an actor system whose creation is interrupted
      */
     public ReplicaSetup<C, R> withSystem(Function<ActorSystemSetup, ActorSystem<?>> creating) {
-        return new ReplicaSetup<>(
-                group,
-                directory,
-                overrides,
-                database,
-                Optional.of(creating),
-                further,
-                metrics,
-                outboxes,
-                observations);
+        return changed(copy -> copy.systems = Optional.of(creating));
     }
 
     /**
@@ -226,18 +200,7 @@ public record ReplicaSetup<C, R>(
             throw new IllegalArgumentException(
                     "there is a group " + name + " already: each needs another name");
         }
-        List<Group<?, ?, ?>> more = new ArrayList<>(further);
-        more.add(another);
-        return new ReplicaSetup<>(
-                group,
-                directory,
-                overrides,
-                database,
-                systems,
-                more,
-                metrics,
-                outboxes,
-                observations);
+        return changed(copy -> copy.further.add(another));
     }
 
     /**
@@ -245,23 +208,12 @@ public record ReplicaSetup<C, R>(
      * {@link Ringfence#metrics}.
      */
     public ReplicaSetup<C, R> withMetrics(MeterRegistry registry) {
-        return new ReplicaSetup<>(
-                group,
-                directory,
-                overrides,
-                database,
-                systems,
-                further,
-                Optional.of(registry),
-                outboxes,
-                observations);
+        return changed(copy -> copy.metrics = Optional.of(registry));
     }
 
     /** Traces commands from {@code submit} to the outboxes: see {@link Ringfence#observations}. */
     public ReplicaSetup<C, R> withObservations(ObservationRegistry registry) {
-        return new ReplicaSetup<>(
-                group, directory, overrides, database, systems, further, metrics, outboxes,
-                registry);
+        return changed(copy -> copy.observations = registry);
     }
 
     /**
@@ -289,18 +241,7 @@ public record ReplicaSetup<C, R>(
             throw new IllegalArgumentException(
                     "the outbox " + outbox.name() + " already has a handler");
         }
-        List<Delivery<?, ?, ?>> more = new ArrayList<>(outboxes);
-        more.add(delivery);
-        return new ReplicaSetup<>(
-                group,
-                directory,
-                overrides,
-                database,
-                systems,
-                further,
-                metrics,
-                more,
-                observations);
+        return changed(copy -> copy.outboxes.add(delivery));
     }
 
     /** Returns all groups that this node hosts. */
@@ -314,5 +255,31 @@ public record ReplicaSetup<C, R>(
     /** Starts the host: see {@link ReplicaHost#start(ReplicaSetup)}. */
     public ReplicaHost<C, R> start() throws InterruptedException {
         return ReplicaHost.start(this);
+    }
+
+    private ReplicaSetup<C, R> changed(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
+        return new ReplicaSetup<>(
+                group,
+                directory,
+                copy.overrides,
+                copy.database,
+                copy.systems,
+                copy.further,
+                copy.metrics,
+                copy.outboxes,
+                copy.observations);
+    }
+
+    /** The components that can change. A generated builder would be public in this package. */
+    private final class Copy {
+        Config overrides = overrides();
+        Optional<Database> database = database();
+        Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems = systems();
+        final List<Group<?, ?, ?>> further = new ArrayList<>(further());
+        Optional<MeterRegistry> metrics = metrics();
+        final List<Delivery<?, ?, ?>> outboxes = new ArrayList<>(outboxes());
+        ObservationRegistry observations = observations();
     }
 }

@@ -40,6 +40,7 @@ import java.util.Optional;
  *     be empty if none is waiting, and the node has neither {@code onTimer} nor an outbox handler
  * @param clock the clocks of the group; empty unless this replica leads, and a majority responds
  */
+// A further field goes into a nested record: each component here needs one more constructor.
 @SuppressWarnings("deprecation") // the released components cannot change
 public record ReplicaStatus(
         String node,

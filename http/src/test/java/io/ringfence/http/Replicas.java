@@ -218,7 +218,7 @@ public final class Replicas {
     }
 
     private static ReplicaStatus among(NamedMembers named, ReplicaStatus s) {
-        return with(s, Optional.of(named), s.process());
+        return with(s, Optional.of(named), s.process(), s.effects());
     }
 
     /** With a heap of 512 MiB, of which that share is live. */
@@ -227,16 +227,20 @@ public final class Replicas {
         HeapStatus heap = new HeapStatus(level, max * percent / 100, max, max * 70 / 100);
         ProcessStatus process =
                 new ProcessStatus("0.1.0", 1, max, max, 0, 0, Optional.empty(), Optional.of(heap));
-        return with(s, s.members(), Optional.of(process));
+        return with(s, s.members(), Optional.of(process), s.effects());
     }
 
     static ReplicaStatus withPage(ReplicaStatus s, String page) {
         ProcessStatus process = new ProcessStatus("", 0, 0, 0, 0, 0, Optional.of(page));
-        return with(s, s.members(), Optional.of(process));
+        return with(s, s.members(), Optional.of(process), s.effects());
     }
 
+    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private static ReplicaStatus with(
-            ReplicaStatus s, Optional<NamedMembers> members, Optional<ProcessStatus> process) {
+            ReplicaStatus s,
+            Optional<NamedMembers> members,
+            Optional<ProcessStatus> process,
+            Optional<EffectsStatus> effects) {
         return new ReplicaStatus(
                 s.node(),
                 s.group(),
@@ -262,7 +266,11 @@ public final class Replicas {
                 s.reachable(),
                 s.ageMillis(),
                 members,
-                process);
+                process,
+                s.rules(),
+                s.snapshotFailure(),
+                effects,
+                s.clock());
     }
 
     public static SortedMap<ReplicaId, Incarnation> voters(String... replicas) {
@@ -272,36 +280,7 @@ public final class Replicas {
     }
 
     /** A copy of the status with timers and outboxes. */
-    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     public static ReplicaStatus with(ReplicaStatus s, EffectsStatus effects) {
-        return new ReplicaStatus(
-                s.node(),
-                s.group(),
-                s.groupId(),
-                s.replica(),
-                s.role(),
-                s.term(),
-                s.vote(),
-                s.last(),
-                s.commitIndex(),
-                s.appliedIndex(),
-                s.snapshot(),
-                s.retainedFrom(),
-                s.digest(),
-                s.resync(),
-                s.quarantine(),
-                s.serving(),
-                s.leader(),
-                s.phase(),
-                s.discarded(),
-                s.fenced(),
-                s.lastFailover(),
-                s.reachable(),
-                s.ageMillis(),
-                s.members(),
-                s.process(),
-                s.rules(),
-                s.snapshotFailure(),
-                Optional.of(effects));
+        return with(s, s.members(), s.process(), Optional.of(effects));
     }
 }
