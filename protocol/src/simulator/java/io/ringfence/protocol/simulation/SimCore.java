@@ -2,11 +2,15 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * Checks liveness as TigerBeetle does. The nodes of a majority, the core, heal. Every fault outside
@@ -36,6 +40,7 @@ final class SimCore {
 
     private final Simulation run;
     private final SplittableRandom chance;
+    private final List<SimNode> core = new ArrayList<>();
     private final List<SimNode> outside = new ArrayList<>();
     private final List<String> fates = new ArrayList<>();
     private int waitingSteps;
@@ -72,7 +77,7 @@ final class SimCore {
     void check() {
         source().filter(this::isSpare).ifPresent(outside::add);
         if (!outside.isEmpty()) run.count("sources of snapshots lost");
-        List<SimNode> core = new ArrayList<>(run.nodes());
+        core.addAll(run.nodes());
         core.removeAll(outside);
         for (SimNode n : shuffled(core)) if (isSpare(n)) outside.add(n);
         core.removeAll(outside);
@@ -80,13 +85,41 @@ final class SimCore {
         run.count("cores checked");
         outside.forEach(this::doom);
         run.heal(core);
-        String faults = ", with " + String.join(", ", fates);
-        run.requireWrites("a healed majority commits writes" + faults, run.servingMillis());
-        run.require(
-                "a healed majority catches up" + faults,
-                run.catchUpMillis(),
-                () -> isCaughtUp(core));
-        if (run.settings().joiners() > 0) replaceDeadVoter(core);
+        Members initial = committed();
+        require("commits writes", run.servingMillis(), run.moreWrites(), initial);
+        require("catches up", run.catchUpMillis(), this::isCaughtUp, initial);
+        if (run.settings().joiners() > 0) replaceDeadVoter(initial);
+    }
+
+    private void require(String what, long limitMillis, BooleanSupplier done, Members initial) {
+        String property = "a healed majority " + what + ", with " + String.join(", ", fates);
+        while (!run.await(limitMillis, done)) {
+            if (!healPromoted(initial)) throw run.timeout(property, limitMillis);
+        }
+    }
+
+    /**
+     * A change that was requested earlier may promote a learner outside the core, if that learner
+     * responds to the leader. Once such a change is committed, the core may be no majority any
+     * more. Only then do the promoted learners heal too, and the wait starts again.
+     */
+    private boolean healPromoted(Members initial) {
+        Members now = committed();
+        Set<ReplicaId> sound = new TreeSet<>();
+        for (SimNode n : core) if (run.world().quorumCheck().isSound(n)) sound.add(n.id);
+        List<SimNode> promoted = new ArrayList<>(outside);
+        promoted.removeAll(core);
+        promoted.removeIf(n -> now.voter(n.id).isEmpty() || initial.voter(n.id).isPresent());
+        if (promoted.isEmpty() || now.quorum().isMetBy(sound)) return false;
+        run.count("promoted learners healed");
+        core.addAll(promoted);
+        run.heal(core);
+        return true;
+    }
+
+    private Members committed() {
+        Ledger ledger = run.world().ledger();
+        return ledger.membersAfter(ledger.committedEntries()).members();
     }
 
     private List<SimNode> shuffled(List<SimNode> nodes) {
@@ -128,7 +161,7 @@ final class SimCore {
      * Entries come only from the leader. A leader outside the core that has a majority stays, so a
      * voter without a link to that leader cannot catch up.
      */
-    private boolean isCaughtUp(List<SimNode> core) {
+    private boolean isCaughtUp() {
         Optional<SimNode> leader = run.leader();
         return leader.isPresent()
                 && run.voters().stream()
@@ -142,7 +175,7 @@ final class SimCore {
     }
 
     /** An operator replaces a dead voter with a node that heals for this purpose. */
-    private void replaceDeadVoter(List<SimNode> core) {
+    private void replaceDeadVoter(Members initial) {
         List<SimNode> voters = run.voters();
         Optional<SimNode> dead = voters.stream().filter(n -> !n.up).findFirst();
         Optional<SimNode> spare = run.nodes().stream().filter(n -> !voters.contains(n)).findFirst();
@@ -150,13 +183,15 @@ final class SimCore {
         if (!core.contains(spare.get())) core.add(spare.get());
         run.heal(core);
         MemberChange change = new MemberChange.Replace(dead.get().id, spare.get().id);
-        for (long left = run.catchUpMillis(); left > 0; left -= REQUEST_MILLIS) {
-            run.leader().filter(run::runs).ifPresent(leader -> run.change(leader, change));
-            if (run.await(REQUEST_MILLIS, () -> isWithout(dead.get()))) {
-                run.count("dead voters replaced");
-                return;
+        do {
+            for (long left = run.catchUpMillis(); left > 0; left -= REQUEST_MILLIS) {
+                run.leader().filter(run::runs).ifPresent(leader -> run.change(leader, change));
+                if (run.await(REQUEST_MILLIS, () -> isWithout(dead.get()))) {
+                    run.count("dead voters replaced");
+                    return;
+                }
             }
-        }
+        } while (healPromoted(initial));
         throw new PropertyViolation("a voter that is lost can be replaced", fates + run.summary());
     }
 

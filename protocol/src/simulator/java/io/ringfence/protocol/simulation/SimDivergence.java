@@ -161,7 +161,10 @@ final class SimDivergence implements SimFeature {
         restart(victim, true);
         run.require(
                 "a replica that differs again stays out", run.catchUpMillis(), victim::staysOut);
-        run.requireWrites("a replica that stays out stops nobody else", run.servingMillis());
+        run.require(
+                "a replica that stays out stops nobody else",
+                run.servingMillis(),
+                run.moreWrites());
         restart(victim, false);
         run.converge("a corrected replica is readmitted");
     }

@@ -195,14 +195,17 @@ final class Simulation extends SimTurns {
 
     /** Like {@link #await}, but the property is violated if the condition never holds. */
     void require(String property, long limitMillis, BooleanSupplier condition) {
-        if (await(limitMillis, condition)) return;
-        throw new PropertyViolation(property, "not within " + limitMillis + " ms:" + summary());
+        if (!await(limitMillis, condition)) throw timeout(property, limitMillis);
     }
 
-    /** Requires that a few more writes are done. */
-    void requireWrites(String property, long limitMillis) {
+    PropertyViolation timeout(String property, long limitMillis) {
+        return new PropertyViolation(property, "not within " + limitMillis + " ms:" + summary());
+    }
+
+    /** Holds once a few more writes are done. */
+    BooleanSupplier moreWrites() {
         long before = world().ledger().done();
-        require(property, limitMillis, () -> world().ledger().done() > before + 3);
+        return () -> world().ledger().done() > before + 3;
     }
 
     /** Ends all faults of these nodes, and between them. Whatever is running keeps running. */
@@ -226,7 +229,7 @@ final class Simulation extends SimTurns {
 
     /** Requires writes, and then one leader and members that are sound and up to date. */
     void converge(String property) {
-        requireWrites(property, servingMillis());
+        require(property, servingMillis(), moreWrites());
         require(property, catchUpMillis(), this::isHealthy);
     }
 
