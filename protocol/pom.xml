@@ -13,8 +13,8 @@
     <description>The rules of consensus, as deterministic functions. Applications compile against ringfence-api.</description>
 
     <properties>
-        <!-- The simulator runs long enough for all compilers. -->
-        <tests.jvm>-XX:+UseSerialGC</tests.jvm>
+        <!-- A simulation has one thread. -->
+        <tests.forks>2</tests.forks>
     </properties>
 
     <dependencies>
@@ -47,8 +47,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- A simulation has one thread. -->
-                    <forkCount>2</forkCount>
+                    <forkCount>${tests.forks}</forkCount>
                 </configuration>
             </plugin>
             <plugin>
@@ -99,6 +98,29 @@
     </build>
 
     <profiles>
+        <profile>
+            <!--
+                Many seeds run long enough for the optimizing compiler. The simulator has no hot spot, so that compiler has much to do: it
+                inlines less than usual, and works in only one JVM.
+            -->
+            <id>ci</id>
+            <activation>
+                <property>
+                    <name>seeds</name>
+                </property>
+            </activation>
+            <properties>
+                <tests.jvm>-XX:+UseSerialGC -Xmn256m -XX:MaxInlineLevel=6 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm>
+                <tests.forks>1</tests.forks>
+            </properties>
+        </profile>
+        <profile>
+            <!-- The exhaustive search runs long enough for all compilers. -->
+            <id>before-release</id>
+            <properties>
+                <tests.jvm>-XX:+UseSerialGC</tests.jvm>
+            </properties>
+        </profile>
         <profile>
             <!-- This module has no API. Maven Central requires a Javadoc jar, so the jar has one page that says so. -->
             <id>release</id>

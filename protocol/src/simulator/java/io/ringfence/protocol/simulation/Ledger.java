@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Checks the named safety properties of a simulation run after every step. It observes from
@@ -91,6 +92,11 @@ final class Ledger {
         }
     }
 
+    /** For details that would be costly to describe after every step. */
+    static void check(boolean holds, String property, Supplier<String> details, Object... values) {
+        if (!holds) check(false, property, details.get(), values);
+    }
+
     private static Disk diskOf(ReplicaState s) {
         return new Disk(s.replica(), s.standing().incarnation().nonce());
     }
@@ -102,7 +108,7 @@ final class Ledger {
         check(
                 !after.term().isBefore(fence),
                 "term never falls",
-                after.replica() + " was at " + fence + " and is at " + after.term());
+                () -> after.replica() + " was at " + fence + " and is at " + after.term());
         fences.put(disk, after.term());
         transfers.onEvent(after);
         if (event instanceof Event.VoteGranted e) {
@@ -110,7 +116,7 @@ final class Ledger {
             check(
                     first == null || first.equals(e.leader()),
                     "one vote a term",
-                    after.replica() + " voted twice in " + e.term(),
+                    () -> after.replica() + " voted twice in " + e.term(),
                     first,
                     e.leader());
         }
@@ -142,7 +148,7 @@ final class Ledger {
             check(
                     stays || reported.contains(id),
                     "nothing is discarded in silence",
-                    before.replica() + " drops " + id,
+                    () -> before.replica() + " drops " + id,
                     reported);
         }
     }
@@ -194,7 +200,7 @@ final class Ledger {
             check(
                     first == null || first.equals(now),
                     "equal ids, equal prefixes",
-                    "entry " + entry.id() + " stands after two entries or says two things",
+                    () -> "entry " + entry.id() + " stands after two entries or says two things",
                     first,
                     now);
             checkNotRejected(entry.id(), rejected.contains(entry.id()));
@@ -209,7 +215,7 @@ final class Ledger {
     }
 
     private static void checkNotRejected(EntryId id, boolean written) {
-        check(!written, "what is rejected was never written", id.toString());
+        check(!written, "what is rejected was never written", id::toString);
     }
 
     /** Called after a replica has responded to a leader. */
@@ -219,7 +225,7 @@ final class Ledger {
         check(
                 answer instanceof Response.Fenced,
                 "the fence outlives the process",
-                before.replica() + " at " + fence + " took what is of " + asked.term(),
+                () -> before.replica() + " at " + fence + " took what is of " + asked.term(),
                 MessageLines.message(asked),
                 MessageLines.message(answer));
     }
@@ -232,7 +238,7 @@ final class Ledger {
             check(
                     first == null || first.equals(after.id()),
                     "one leader an epoch",
-                    "two leaders were granted " + after.term(),
+                    () -> "two leaders were granted " + after.term(),
                     first,
                     after.id());
         }
@@ -251,7 +257,7 @@ final class Ledger {
             check(
                     !newer || r.log().holds(last),
                     "a leader has every committed entry",
-                    after.id() + " of epoch " + after.term() + " lacks " + last,
+                    () -> after.id() + " of epoch " + after.term() + " lacks " + last,
                     r.log());
         }
         Log older = began ? r.log() : before.replication().orElseThrow().log();
@@ -271,7 +277,7 @@ final class Ledger {
             check(
                     committed.get(position).equals(entry.id()),
                     "committed entries never change",
-                    "index " + entry.index(),
+                    () -> "index " + entry.index(),
                     committed.get(position),
                     entry.id());
             return;
@@ -279,7 +285,7 @@ final class Ledger {
         check(
                 position == committed.size(),
                 "committed entries never change",
-                "a gap before " + entry.id(),
+                () -> "a gap before " + entry.id(),
                 committed.size());
         committed.add(entry.id());
         model.commit(entry);
@@ -296,7 +302,7 @@ final class Ledger {
         check(
                 !s.highest().isAfter(epoch),
                 "Serving only at the newest epoch",
-                s.id() + " serves " + epoch + " and has seen " + s.highest());
+                () -> s.id() + " serves " + epoch + " and has seen " + s.highest());
     }
 
     /** Called when a replica's state machine has applied an entry. */
@@ -304,12 +310,12 @@ final class Ledger {
         check(
                 entry.index().value() == before + 1,
                 "each entry applied once, in order",
-                node.id + " applied " + entry.id() + " after " + before);
+                () -> node.id + " applied " + entry.id() + " after " + before);
         onCommitted(entry);
         check(
                 node.altered || model.digest(entry.index()) == digest,
                 "each entry applied once, in order",
-                node.id + " has another state than its entries make at " + entry.id());
+                () -> node.id + " has another state than its entries make at " + entry.id());
         checkChain(node, entry.index());
         machines.accept(new SimulatedGroup.Apply(node.id, entry));
     }
@@ -328,7 +334,7 @@ final class Ledger {
         check(
                 node.altered || model.chain(at) == node.chain,
                 "equal histories have equal fingerprints",
-                node.id + " has another fingerprint than its entries make at " + at);
+                () -> node.id + " has another fingerprint than its entries make at " + at);
     }
 
     static long chain(long before, Entry entry) {
@@ -347,11 +353,14 @@ final class Ledger {
         onOutcome(request, "done");
         done++;
         long index = at.index().value();
-        check(isCommitted(at), "what is answered is committed", "request " + request + ": " + at);
+        check(
+                isCommitted(at),
+                "what is answered is committed",
+                () -> "request " + request + ": " + at);
         check(
                 index > floors.get(request),
                 "histories are linearizable",
-                "write " + request + " took effect at " + at + ", before what it followed",
+                () -> "write " + request + " took effect at " + at + ", before what it followed",
                 floors.get(request));
         observed = Math.max(observed, index);
     }
@@ -362,7 +371,12 @@ final class Ledger {
         check(
                 applied >= floors.get(request),
                 "histories are linearizable",
-                "read " + request + " saw the state at " + applied + ", older than what completed",
+                () ->
+                        "read "
+                                + request
+                                + " saw the state at "
+                                + applied
+                                + ", older than what completed",
                 floors.get(request));
         observed = Math.max(observed, applied);
     }
@@ -372,16 +386,15 @@ final class Ledger {
         check(
                 first == null,
                 "every request one outcome",
-                "request " + request + " got " + first + ", then " + outcome);
+                () -> "request " + request + " got " + first + ", then " + outcome);
     }
 
     /** Called at the end of a run, when no request is pending. */
     void onEnd() {
         for (long request = 1; request <= requests; request++) {
-            check(
-                    outcomes.containsKey(request),
-                    "every request one outcome",
-                    "request " + request + " got none");
+            if (outcomes.containsKey(request)) continue;
+            throw new PropertyViolation(
+                    "every request one outcome", "request " + request + " got none");
         }
     }
 
@@ -411,7 +424,7 @@ final class Ledger {
         check(
                 Collections.disjoint(deleted, members.voters().values()),
                 KEPT,
-                Describe.members(members));
+                () -> Describe.members(members));
     }
 
     /** Whether another incarnation of the replica has become a voter since this one joined. */
@@ -433,7 +446,7 @@ final class Ledger {
         check(
                 answer.at().equals(EntryId.ZERO) || isCommitted(answer.at()),
                 "members that are answered are committed",
-                Describe.members(answer.members()) + " at " + answer.at());
+                () -> Describe.members(answer.members()) + " at " + answer.at());
         changes++;
     }
 

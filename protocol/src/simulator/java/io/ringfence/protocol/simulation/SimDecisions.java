@@ -194,7 +194,7 @@ final class SimDecisions {
         Ledger.check(
                 o.state().readBy(TypeReaders.NONE).equals(at(n, entry.index().value())),
                 "each entry applied once, in order",
-                n.id + " took over another state than its entries make at " + entry.id());
+                () -> n.id + " took over another state than its entries make at " + entry.id());
     }
 
     void onLeaderEnded(SimNode n) {

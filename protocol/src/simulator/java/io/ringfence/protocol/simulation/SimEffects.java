@@ -206,7 +206,7 @@ final class SimEffects {
         Ledger.check(
                 timers.equals(next.timers()) && events.equals(next.outbox()),
                 "timers and outboxes follow the log",
-                entry.id().toString(),
+                () -> entry.id().toString(),
                 next);
         steps.add(next);
     }
@@ -246,7 +246,7 @@ final class SimEffects {
     private static void checkOrigin(Step after, Entry entry) {
         for (OutboxEvent each : after.pending().outbox(OUTBOX).events()) {
             if (!each.id().entry().equals(entry.id())) continue;
-            Ledger.check((each.origin() != 0) == (after.format() >= 3), KEYS, entry.toString());
+            Ledger.check((each.origin() != 0) == (after.format() >= 3), KEYS, entry::toString);
         }
     }
 
@@ -314,12 +314,12 @@ final class SimEffects {
         Ledger.check(
                 index <= steps.size() && step(index).id().equals(event.entry()),
                 COMMITTED,
-                event.toString());
+                event::toString);
         for (EventId earlier : step(index).outbox()) {
             Ledger.check(
                     earlier.equals(event) || delivered.contains(earlier),
                     DELIVERED,
-                    event + " overtakes " + earlier);
+                    () -> event + " overtakes " + earlier);
         }
         delivered.add(event);
         int fault = Math.floorMod(tick.chance() >> 2, 8);

@@ -1,15 +1,15 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.ReplicaId;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** What all groups of a simulation run share: the nodes, the real time, and the cut links. */
 final class SimHosts {
     private final SortedMap<ReplicaId, SimHost> hosts = new TreeMap<>();
-    private final Set<String> cuts = new TreeSet<>();
+    private final Set<SimLinks.Link> cuts = new HashSet<>();
     private long realMillis = SimCluster.START_MILLIS;
 
     SimHost host(ReplicaId id) {
@@ -17,7 +17,7 @@ final class SimHosts {
     }
 
     /** For {@link SimLinks}. */
-    Set<String> cuts() {
+    Set<SimLinks.Link> cuts() {
         return cuts;
     }
 

@@ -13,9 +13,11 @@ import java.util.function.Consumer;
 
 /** The links between simulated nodes: the messages in flight, and the links that are cut. */
 final class SimLinks {
+    record Link(ReplicaId from, ReplicaId to) {}
+
     private final List<Packet> inFlight = new ArrayList<>();
     private final List<Packet> kept = new ArrayList<>();
-    private final Set<String> cuts;
+    private final Set<Link> cuts;
     private Consumer<Packet> sent = packet -> {};
 
     SimLinks(SimHosts hosts) {
@@ -41,11 +43,11 @@ final class SimLinks {
     }
 
     void cut(ReplicaId from, ReplicaId to) {
-        cuts.add(from + ">" + to);
+        cuts.add(new Link(from, to));
     }
 
     void uncut(ReplicaId from, ReplicaId to) {
-        cuts.remove(from + ">" + to);
+        cuts.remove(new Link(from, to));
     }
 
     void heal() {
@@ -57,7 +59,7 @@ final class SimLinks {
     }
 
     boolean isCut(ReplicaId from, ReplicaId to) {
-        return !cuts.isEmpty() && cuts.contains(from + ">" + to);
+        return !cuts.isEmpty() && cuts.contains(new Link(from, to));
     }
 
     Packet take(int position) {

@@ -123,7 +123,7 @@ abstract class SimOperations {
     }
 
     final void deliver(int position) {
-        recorded("deliver #" + position);
+        if (recorder != null) recorded("deliver #" + position);
         world().deliver(world().links().take(position));
     }
 

@@ -116,7 +116,7 @@ final class SimSessions {
         Ledger.check(
                 first == null || first.equals(at),
                 ONCE,
-                "command " + name + " is that of " + first + " and of " + at);
+                () -> "command " + name + " is that of " + first + " and of " + at);
     }
 
     // The client.
@@ -156,7 +156,7 @@ final class SimSessions {
                 repeated++;
                 onAnswer(command.get(), kept.at(), awaited);
             } else {
-                Ledger.check(!awaited, ONCE, "what " + command.get() + " came to is lost");
+                Ledger.check(!awaited, ONCE, () -> "what " + command.get() + " came to is lost");
             }
         } else if (awaited) {
             expired++;

@@ -41,7 +41,7 @@ final class SnapshotLedger {
         Ledger.check(
                 node.altered || model.digest(snapshot.index()) == node.digest,
                 "a snapshot is the state at exactly its entry",
-                node.id + " restored another state at " + snapshot.at());
+                () -> node.id + " restored another state at " + snapshot.at());
         ledger.checkChain(node, snapshot.index());
         ledger.machines().accept(new SimulatedGroup.Restore(node.id, snapshot.at()));
     }
@@ -61,36 +61,37 @@ final class SnapshotLedger {
         }
         if (event instanceof Event.SnapshotTaken) taken++;
         if (event instanceof Event.SnapshotInstalled) installed++;
-        Snapshot named = null;
-        if (event instanceof Event.SnapshotTaken e) named = e.snapshot();
-        if (event instanceof Event.SnapshotInstalled e) named = e.snapshot();
+        if (event instanceof Event.SnapshotTaken e) onNamed(node, kept, e.snapshot());
+        if (event instanceof Event.SnapshotInstalled e) onNamed(node, kept, e.snapshot());
         if (event instanceof Event.RebuildStarted || event instanceof Event.Joined) {
             node.corrupt = false;
             node.returned = false;
         }
-        if (named == null) return;
+    }
+
+    private void onNamed(SimNode node, KeptSnapshots kept, Snapshot named) {
         node.corrupt = false;
         node.store.mended(named.id());
         Fingerprint made = named.fingerprint();
         Ledger.check(
                 kept.refused().filter(r -> r.fingerprint().contradicts(made)).isEmpty(),
                 "a snapshot made again is the one that was refused",
-                node.id + " names " + named.id(),
+                () -> node.id + " names " + named.id(),
                 kept.refused().map(Snapshot::id));
         Ledger.check(
                 node.store.flaw(named).isEmpty(),
                 "the named snapshot is whole",
-                node.id + " names " + named.id(),
+                () -> node.id + " names " + named.id(),
                 node.store.flaw(named));
         int position = (int) named.index().value() - 1;
         Ledger.check(
                 position < committed.size() && committed.get(position).equals(named.at()),
                 "a snapshot is of what is committed",
-                node.id + " names " + named.at());
+                () -> node.id + " names " + named.at());
         Ledger.check(
                 model.position(named.index()).equals(named.position()),
                 "a snapshot is stamped",
-                node.id + " names " + named.at(),
+                () -> node.id + " names " + named.at(),
                 named.position(),
                 model.position(named.index()));
     }
@@ -103,7 +104,7 @@ final class SnapshotLedger {
         Ledger.check(
                 state.equals(node.state),
                 "a checkpoint and the events after it give the replica's state",
-                node.id + " after event " + checkpoint.number());
+                () -> node.id + " after event " + checkpoint.number());
     }
 
     /**
@@ -115,7 +116,7 @@ final class SnapshotLedger {
             Ledger.check(
                     each.isEmpty() || node.store.flaw(each.get()).isPresent(),
                     "a sound snapshot is used",
-                    node.id + " is quarantined and holds " + each);
+                    () -> node.id + " is quarantined and holds " + each);
         }
     }
 
@@ -125,7 +126,7 @@ final class SnapshotLedger {
         Ledger.check(
                 nearLimit || model.isPosition(settings, Index.of(node.applied)),
                 "snapshots are taken at the same entries by all",
-                node.id + " takes one at " + at.id());
+                () -> node.id + " takes one at " + at.id());
         ledger.machines().accept(new SimulatedGroup.Take(node.id, at.id()));
         node.checkpoints.onStarted(at.id(), node.journal.size(), node.state);
     }
@@ -135,7 +136,7 @@ final class SnapshotLedger {
         Ledger.check(
                 node.store.isFlipped(snapshot.id()),
                 "the named snapshot is whole",
-                node.id + " cannot restore " + snapshot.id(),
+                () -> node.id + " cannot restore " + snapshot.id(),
                 flaw);
     }
 

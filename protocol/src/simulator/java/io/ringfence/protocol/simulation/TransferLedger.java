@@ -37,7 +37,7 @@ final class TransferLedger {
         Ledger.check(
                 v.resync().get().snapshot().equals(m.snapshot().at()),
                 "the latest offer wins",
-                n + " ignores the offer of " + m.snapshot().at());
+                () -> n + " ignores the offer of " + m.snapshot().at());
     }
 
     /** Called after each step of a leader that replicates. */
@@ -54,7 +54,7 @@ final class TransferLedger {
             Ledger.check(
                     !base.isAfter(snapshots.getOrDefault(local, Index.ZERO)),
                     "a leader never compacts past its own replica's snapshot",
-                    "the leader at " + local + " compacts up to " + base);
+                    () -> "the leader at " + local + " compacts up to " + base);
         }
         boolean waits = r.commitIndex().isBefore(r.log().lastId().index());
         if (!waits || r.commitIndex().isAfter(was.commitIndex())) waitingSinceMillis.remove(local);

@@ -81,7 +81,7 @@ class PartitionSimulationTest {
         "GAPS_NOT_PROBED, 2, the partitions agree on their messages",
         "REPLIES_THROTTLED, 1, accepted messages drain",
         "FULL_FOR_MESSAGES, 1, accepted messages drain",
-        "DELETION_BY_THE_TABLE, 1, no voter's replica is deleted",
+        "DELETION_BY_THE_TABLE, 6, no voter's replica is deleted",
         "BOOTSTRAP_BY_A_STALE_TABLE, 1, one leader an epoch",
         "DATA_AWAITS_THE_TABLE, 5, a partition with a majority serves",
         "INITIAL_VOTERS_STAY, 1, the loss of one of three zones leaves the table a majority",

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * for one. A failure prints the seed, the time, the property and the command that replays it, and
  * writes its steps as a script.
  */
-@Tag("seeded")
 class SimulationTest {
     private static final int SCRIPT_TAIL = 60;
     private static final long ONLY = Long.getLong("seed", 0);
@@ -100,6 +99,7 @@ class SimulationTest {
                     Map.entry("blackouts without a quorum", 1));
 
     @Test
+    @Tag("seeded")
     @DisplayName(
             "F19 C1 L18 M11 M16 E7 G11, timers T6, outbox O3: every property holds under any"
                     + " faults, and a healed majority makes progress")
