@@ -4,12 +4,13 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.internal.codec.JsonSnapshots;
 import io.ringfence.api.internal.codec.MappedSnapshots;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
 
 /** Digests for comparing snapshots and replies. */
 final class Digests {
@@ -37,21 +38,20 @@ final class Digests {
         return encode(codec.codec(), codec.stored().apply(state), version);
     }
 
-    /** SHA-256 in hexadecimal. It includes the lengths, so record boundaries matter. */
+    /**
+     * Two CRCs in hexadecimal, which together are one of 64 bits. A check takes too many digests
+     * for SHA-256. The lengths are included, so record boundaries matter.
+     */
     static String of(List<byte[]> records) {
-        MessageDigest digest = sha256();
-        for (byte[] each : records) {
-            digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, each.length));
-            digest.update(each);
-        }
-        return HexFormat.of().formatHex(digest.digest());
+        long both = (crc(new CRC32C(), records) << Integer.SIZE) | crc(new CRC32(), records);
+        return HexFormat.of().toHexDigits(both);
     }
 
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JVM has SHA-256", e);
+    private static long crc(Checksum crc, List<byte[]> records) {
+        for (byte[] each : records) {
+            crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(each.length).array());
+            crc.update(each);
         }
+        return crc.getValue();
     }
 }

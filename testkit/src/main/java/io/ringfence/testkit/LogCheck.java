@@ -36,8 +36,8 @@ final class LogCheck<S, C, R> {
             LogEntry last = log.get(i - 1);
             copy.apply(last);
             MachineReplica<S, C, R> restored = copy.restored();
+            String how = "after a restore at " + last.context().entryId();
             for (int j = i; j < Math.min(log.size(), i + ENTRIES_AFTER_RESTORE); j++) {
-                String how = "after a restore at " + last.context().entryId();
                 compare(restored, j, Property.RESTORED_GOES_ON, how);
             }
         }

@@ -76,7 +76,7 @@ public final class MachineCheck<S, C, R> {
     /** The system property with the number of seeds to run. */
     static final String SEEDS = "ringfence.seeds";
 
-    private static final int DEFAULT_SEEDS = 10;
+    static final int DEFAULT_SEEDS = 10;
 
     private final Function<Generators<C>, CheckSuite<C>> machine;
     private final Generators<C> clients;

@@ -64,7 +64,7 @@ final class MachineReplica<S, C, R> {
         Object text =
                 queryReply == EncodedReply.NOTHING
                         ? reply.text
-                        : reply.text + ", then " + queryReply.text;
+                        : new Both(reply.text, queryReply.text);
         return new Result(digest(), replies, state, text);
     }
 
@@ -97,6 +97,13 @@ final class MachineReplica<S, C, R> {
         String message = ExceptionText.deterministic(e);
         return new EncodedReply(
                 THROWN, message.getBytes(StandardCharsets.UTF_8), "failed: " + message);
+    }
+
+    private record Both(Object reply, Object queryReply) {
+        @Override
+        public String toString() {
+            return reply + ", then " + queryReply;
+        }
     }
 
     /** An encoded reply or exception. */

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -34,8 +35,14 @@ record Scenario(
 
     private static final long STEP_MILLIS = 3_600_000;
 
+    /** The runs of the default seeds, which are the same for every check in this JVM. */
+    private static final Map<Long, List<Step>> RUNS = new ConcurrentHashMap<>();
+
     static Scenario of(long seed, ClientLog<?> commands) {
-        List<Step> steps = SimulatedGroup.run(seed);
+        List<Step> steps =
+                seed <= MachineCheck.DEFAULT_SEEDS
+                        ? RUNS.computeIfAbsent(seed, SimulatedGroup::run)
+                        : SimulatedGroup.run(seed);
         Map<EntryId, List<LogEntry>> entries = new HashMap<>();
         for (Step step : steps) {
             if (!(step instanceof Apply a) || a.command() == 0) continue;

@@ -66,7 +66,8 @@ record Parcel(
                 ByteBuffer.allocate(texts.stream().mapToInt(text -> 4 + 2 * text.length()).sum());
         for (String text : texts) {
             out.putInt(text.length());
-            for (int i = 0; i < text.length(); i++) out.putChar(text.charAt(i));
+            out.asCharBuffer().put(text.toCharArray());
+            out.position(out.position() + 2 * text.length());
         }
         return out.array();
     }
@@ -97,7 +98,8 @@ record Parcel(
 
     private static String text(ByteBuffer in) {
         char[] chars = new char[in.getInt()];
-        for (int i = 0; i < chars.length; i++) chars[i] = in.getChar();
+        in.asCharBuffer().get(chars);
+        in.position(in.position() + 2 * chars.length);
         return new String(chars);
     }
 }
