@@ -9,7 +9,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.protocol.Rejection;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
 import java.util.ArrayList;

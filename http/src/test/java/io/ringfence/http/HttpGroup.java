@@ -14,7 +14,7 @@ import io.ringfence.KeyExpiry;
 import io.ringfence.Ringfence;
 import io.ringfence.TestMember;
 import io.ringfence.api.StateMachine;
-import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;

@@ -157,8 +157,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                 sameDispatcher);
         context.watch(replica);
         ActorRef<GroupActorMessage> self = context.getSelf();
-        shared.decisions()
-                .types()
+        shared.types()
                 .refusal()
                 .thenAccept(
                         why ->
@@ -315,7 +314,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
             CoordinatedShutdown.Reason reason, String cause) {
         if (stopped) return this;
         stopped = true;
-        shared.decisions().types().stopped();
+        shared.types().stopped();
         boolean keepsRunning = shared.isPartition() || hosted.ended(shared.group(), reason);
         // A removed replica has not failed, so it is not reported if its node is about to stop.
         if (keepsRunning || reason instanceof Poisoned) {

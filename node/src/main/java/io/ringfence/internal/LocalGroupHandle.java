@@ -116,11 +116,9 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
                         request -> refs.take(request, afterOutcomes));
         this.watches = new Watches<>(requester, () -> shared.published().stopped().isPresent());
         this.refs = refs;
-        requester.observeBy(shared.decisions().traces());
+        requester.observeBy(shared.traces());
         this.inspector =
-                shared.decisions().isInspected()
-                        ? Optional.of(new Inspector(shared, machine))
-                        : Optional.empty();
+                shared.inspected() ? Optional.of(new Inspector(shared, machine)) : Optional.empty();
         this.delivery = DeliverySettings.of(system.settings().config());
         this.outboxes = new LocalOutboxes<>(shared, machine, requester, delivery);
         this.end = system.getWhenTerminated().toCompletableFuture();

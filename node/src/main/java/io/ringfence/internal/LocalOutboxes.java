@@ -66,7 +66,7 @@ final class LocalOutboxes<C, R> {
     <E> Registration deliver(EventSourced<?, C, E, R> definition, Outbox<E, C> outbox) {
         EventSourcedMachine<?, C, E, R> sourced =
                 EventSourcedMachine.require(shared.group(), machine, definition);
-        GroupEffects effects = shared.decisions().effects();
+        GroupEffects effects = shared.effects();
         effects.addHandler(outbox.name());
         Registration running =
                 LeaderTaskRunner.start(

@@ -23,9 +23,6 @@ import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.GroupValidator;
 import io.ringfence.internal.config.GuestConfig;
-import io.ringfence.internal.config.MemoryBudget;
-import io.ringfence.internal.config.MemoryBudget.SizeSetting;
-import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupClock;
@@ -35,6 +32,7 @@ import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.HostedGroups;
 import io.ringfence.internal.context.LeaderDecisions;
+import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.ReleaseGauges;
 import io.ringfence.internal.context.StateGauges;
@@ -45,6 +43,9 @@ import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.membership.ProcessProbes;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.internal.membership.SoleOwnership;
+import io.ringfence.internal.memory.MemoryBudget;
+import io.ringfence.internal.memory.MemoryBudget.SizeSetting;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.metrics.FailoverGauges;
 import io.ringfence.internal.metrics.GroupMetrics;
@@ -170,8 +171,7 @@ public final class NodeGroups {
         StateMachine<S, C, R> machine = own.withDefaults(group.machine());
         GroupContext shared = createContext(roster, machine, own, Optional.empty());
         verdicts.add(
-                shared.decisions()
-                        .types()
+                shared.types()
                         .verdict()
                         .thenApply(why -> why.map(text -> group.name() + ": " + text)));
         hosted.started(group.name());
@@ -219,7 +219,7 @@ public final class NodeGroups {
         TypeProblems.log(group);
         GroupTypes types = types(group);
         var table = local(tableOf(group), types::forTable);
-        GroupTypes activated = table.running().shared().decisions().types();
+        GroupTypes activated = table.running().shared().types();
         NodePartitions<C, R> partitions =
                 new NodePartitions<>(
                         new PartitionHost<>(
@@ -334,24 +334,30 @@ public final class NodeGroups {
         GroupMetrics metrics = GroupMetrics.of(meters, roster.group());
         GroupClock clock = reachability.clock().withWallAhead(settings.clockOffset());
         LongSupplier timeMillis = () -> published.timeMillis(clock.moment());
-        LeaderDecisions decisions =
-                LeaderDecisions.of(
-                        roster.group(),
-                        machine,
-                        effects(meters, machine, timeMillis),
-                        new Traces(observations, roster.group()),
-                        system.settings().config().getBoolean("ringfence.inspector"),
-                        types);
+        MachineErrors errors = new MachineErrors(roster.group());
         return new GroupContext(
-                roster, settings, clock, published, metrics, decisions, budget, false, peers);
+                roster,
+                settings,
+                clock,
+                published,
+                metrics,
+                types,
+                effects(meters, machine, timeMillis),
+                new Traces(observations, roster.group()),
+                errors,
+                LeaderDecisions.of(machine, types, errors, published),
+                system.settings().config().getBoolean("ringfence.inspector"),
+                budget,
+                false,
+                peers);
     }
 
     /** Only event-sourced groups have timers and outboxes, and metrics for them. */
     private GroupEffects effects(
             MeterFactory meters, StateMachine<?, ?, ?> machine, LongSupplier timeMillis) {
-        if (!(machine instanceof EventSourcedMachine)) return GroupEffects.none();
+        if (!(machine instanceof EventSourcedMachine<?, ?, ?, ?> m)) return GroupEffects.none();
         SizeSetting outbox = SizeSetting.of(system.settings().config(), "ringfence.outbox.size");
-        return new GroupEffects(meters, timeMillis, () -> budget.effects(outbox));
+        return new GroupEffects(meters, m.hasTimers(), timeMillis, () -> budget.effects(outbox));
     }
 
     @SuppressWarnings("unchecked") // the machine is the same, and with it the types
@@ -400,8 +406,7 @@ public final class NodeGroups {
                         stateMachine.codec(),
                         replyBytesMax,
                         () -> budget.changeBytes(kept, replyBytesMax, heap.isGivingBack()));
-        Machine<S, C, R> machine =
-                new Machine<>(stateMachine, replyBytesMax, changes, shared.decisions());
+        Machine<S, C, R> machine = new Machine<>(stateMachine, replyBytesMax, changes, shared);
         SoleOwnership sole = new SoleOwnership(OwnershipSetup.of(system));
         ActorRef<GroupActorMessage> parent =
                 system.systemActorOf(

@@ -89,7 +89,7 @@ final class Handler {
     /** The results that this epoch's leader has to keep, because their events still wait. */
     long heldBytes() {
         Map<EventId, Result> returned = Map.copyOf(results);
-        OutboxQueue waiting = replica.decisions().effects().pending().outbox(outbox.name());
+        OutboxQueue waiting = replica.effects().pending().outbox(outbox.name());
         Optional<EntryId> epoch = replica.published().fence();
         return returned.entrySet().stream()
                 .filter(each -> epoch.isPresent() && each.getValue().epoch().equals(epoch))

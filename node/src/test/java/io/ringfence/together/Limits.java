@@ -57,7 +57,7 @@ final class Limits {
             checkResults(replica, each);
             checkAbandoned(replica, each);
         }
-        for (Session each : replica.context().decisions().applied().sessions().all()) {
+        for (Session each : replica.context().published().applied().sessions().all()) {
             checkSession(replica, each);
         }
         long timerBytes =

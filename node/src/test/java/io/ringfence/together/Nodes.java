@@ -16,8 +16,8 @@ import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.internal.Contexts;
-import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.persistence.Journal;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.together.Jobs.Command;
@@ -42,7 +42,7 @@ final class Nodes implements AutoCloseable {
             GroupContext context,
             Map<Way, Handler> handlers) {
         PendingEffects effects() {
-            return context.decisions().effects().pending();
+            return context.effects().pending();
         }
 
         String name() {

@@ -176,14 +176,12 @@ final class Run {
 
     private void assertDrained(Replica replica) {
         assertThat(replica.effects().outboxes())
-                .as(
-                        "the outboxes of %s: %s",
-                        replica.name(), replica.context().decisions().effects().status())
+                .as("the outboxes of %s: %s", replica.name(), replica.context().effects().status())
                 .isEmpty();
         assertThat(replica.effects().timers()).as("the timers of %s", replica.name()).isEmpty();
         assertThat(replica.effects().timerBytes()).isZero();
         assertThat(replica.handlers().values()).allMatch(each -> each.runningCalls() == 0);
-        for (OutboxStatus each : replica.context().decisions().effects().status().outboxes()) {
+        for (OutboxStatus each : replica.context().effects().status().outboxes()) {
             assertThat(each.problem()).as("%s of %s", each, replica.name()).isEmpty();
             assertThat(each.call()).as("%s of %s", each, replica.name()).isEmpty();
         }

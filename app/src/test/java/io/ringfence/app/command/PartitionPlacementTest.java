@@ -17,7 +17,7 @@ import io.ringfence.api.RingfenceClient;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
-import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.ServingState;
 import java.io.IOException;

@@ -3,9 +3,10 @@ package io.ringfence.internal.context;
 import com.typesafe.config.Config;
 import io.ringfence.Failover;
 import io.ringfence.Settings;
-import io.ringfence.internal.config.MemoryBudget;
-import io.ringfence.internal.config.SkippedSnapshots;
+import io.ringfence.internal.memory.MemoryBudget;
+import io.ringfence.internal.memory.SkippedSnapshots;
 import io.ringfence.internal.metrics.GroupMetrics;
+import io.ringfence.internal.metrics.Traces;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.leader.Candidates;
@@ -19,6 +20,8 @@ import java.util.function.Supplier;
 /**
  * What the actors of one group on one node share.
  *
+ * @param errors where the leader and the replica log the errors of the state machine
+ * @param inspected whether the inspector is on, so that decisions record their commands' types
  * @param warmup whether the group exists only in memory, to warm up the JVM. It has no nodes, and
  *     its leader does not log
  * @param placed for a partition, the replicas that the placement table names now
@@ -29,30 +32,15 @@ public record GroupContext(
         GroupClock clock,
         PublishedState published,
         GroupMetrics metrics,
+        GroupTypes types,
+        GroupEffects effects,
+        Traces traces,
+        MachineErrors errors,
         LeaderDecisions decisions,
+        boolean inspected,
         MemoryBudget budget,
         boolean warmup,
         Optional<Supplier<Set<ReplicaId>>> placed) {
-    /** A group that has the default budget for itself. */
-    public GroupContext(
-            Roster roster,
-            Settings settings,
-            GroupClock clock,
-            PublishedState published,
-            GroupMetrics metrics,
-            LeaderDecisions decisions) {
-        this(
-                roster,
-                settings,
-                clock,
-                published,
-                metrics,
-                decisions,
-                MemoryBudget.standard(),
-                false,
-                Optional.empty());
-    }
-
     /** A warm-up group, whose only voter is named like this node's replica. */
     public static GroupContext forWarmup(Settings settings) {
         return new GroupContext(
@@ -61,7 +49,12 @@ public record GroupContext(
                 GroupClock.system(),
                 new PublishedState(),
                 GroupMetrics.none(),
+                GroupTypes.none(),
+                GroupEffects.none(),
+                Traces.NONE,
+                new MachineErrors(""),
                 LeaderDecisions.none(),
+                false,
                 MemoryBudget.standard(),
                 true,
                 Optional.empty());

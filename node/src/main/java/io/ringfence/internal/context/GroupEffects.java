@@ -40,6 +40,7 @@ public final class GroupEffects {
         }
     }
 
+    private final boolean hasTimers;
     private final LongSupplier wallMillis;
     private final Supplier<EffectsLimits> limits;
     private final Set<String> handled = ConcurrentHashMap.newKeySet();
@@ -54,7 +55,11 @@ public final class GroupEffects {
     private volatile Index appliedIndex = Index.ZERO;
 
     public GroupEffects(
-            MeterFactory meters, LongSupplier wallMillis, Supplier<EffectsLimits> limits) {
+            MeterFactory meters,
+            boolean hasTimers,
+            LongSupplier wallMillis,
+            Supplier<EffectsLimits> limits) {
+        this.hasTimers = hasTimers;
         this.wallMillis = wallMillis;
         this.limits = limits;
         this.metrics = new EffectsMetrics(meters, this::status, this::status);
@@ -63,7 +68,7 @@ public final class GroupEffects {
     /** Without metrics, and without a limit. */
     public static GroupEffects none() {
         return new GroupEffects(
-                new MeterFactory(), System::currentTimeMillis, () -> EffectsLimits.NONE);
+                new MeterFactory(), false, System::currentTimeMillis, () -> EffectsLimits.NONE);
     }
 
     public EffectsLimits limits() {
@@ -110,8 +115,9 @@ public final class GroupEffects {
         return used;
     }
 
-    public boolean hasHandlers() {
-        return !handled.isEmpty();
+    /** Whether the state machine overrides {@code onTimer}, or an outbox has a handler here. */
+    public boolean areUsed() {
+        return hasTimers || !handled.isEmpty();
     }
 
     public int handlers() {

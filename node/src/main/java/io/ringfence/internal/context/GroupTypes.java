@@ -95,6 +95,11 @@ public final class GroupTypes {
         return config.getString(ACTIVATION).equals("manual");
     }
 
+    /** The state machine version of this release. */
+    public int version() {
+        return program.version();
+    }
+
     /** What the replica reports to its leader. */
     public Program program(boolean reader) {
         return new Program(

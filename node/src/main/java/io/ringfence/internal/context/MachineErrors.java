@@ -21,7 +21,7 @@ public final class MachineErrors {
     private final String group;
     private final Map<Kind, Long> loggedAtNanos = new ConcurrentHashMap<>();
 
-    MachineErrors(String group) {
+    public MachineErrors(String group) {
         this.group = group;
     }
 

@@ -17,6 +17,7 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
+import io.ringfence.protocol.session.Sessions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +32,15 @@ public final class PublishedState {
     /** The state of the replica after its last step. */
     public record View(ReplicaState state, VolatileState volatileState, EntryId applied) {}
 
+    /** The sessions of the local replica after an entry, and that entry's steady time. */
+    public record AppliedSessions(Index at, Sessions sessions, long steadyMillis) {}
+
+    /** The state of the local replica after an entry. */
+    public record AppliedState(EntryId at, Object state) {}
+
     private volatile Optional<View> replica = Optional.empty();
+    private volatile AppliedSessions sessions = new AppliedSessions(Index.ZERO, Sessions.NONE, 0);
+    private volatile Optional<AppliedState> state = Optional.empty();
     private volatile Candidates candidates = Candidates.NONE;
     private volatile ServingState serving = new ServingState.NotServing("no leader is known yet");
     private volatile Optional<LeaderState> leader = Optional.empty();
@@ -68,6 +77,24 @@ public final class PublishedState {
         boolean halts = now.volatileState().halted().isPresent() && halted().isEmpty();
         replica = Optional.of(now);
         if (halts) onHalt.run();
+    }
+
+    /** A full group recognizes a retry by these sessions. */
+    public AppliedSessions applied() {
+        return sessions;
+    }
+
+    public void applied(EntryId at, Sessions now, long steadyMillis) {
+        sessions = new AppliedSessions(at.index(), now, steadyMillis);
+    }
+
+    /** Empty while the replica has no state, and unless the inspector is turned on. */
+    public Optional<AppliedState> state() {
+        return state;
+    }
+
+    public void state(EntryId at, Object now) {
+        state = Optional.ofNullable(now).map(any -> new AppliedState(at, now));
     }
 
     /** The candidates that the replica has responded to. */

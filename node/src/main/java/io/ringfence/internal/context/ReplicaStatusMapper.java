@@ -89,25 +89,25 @@ public final class ReplicaStatusMapper {
 
     private Optional<EffectsStatus> effects(ReplicaState s) {
         boolean used =
-                shared.decisions().usesEffects()
-                        || shared.decisions().effects().wereUsed()
+                shared.effects().areUsed()
+                        || shared.effects().wereUsed()
                         || s.log().format() == EntryEffects.FORMAT;
         List<EffectsStatus.OverdueTask> tasks = shared.published().overdueTasks().status();
         if (!used && tasks.isEmpty()) return Optional.empty();
-        EffectsStatus own = shared.decisions().effects().status();
+        EffectsStatus own = shared.effects().status();
         return Optional.of(
                 new EffectsStatus(own.timers(), own.timersLateMillis(), own.outboxes(), tasks));
     }
 
     @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private RulesStatus versions(ReplicaState s, VolatileState volatileState) {
-        Program own = shared.decisions().types().program(false);
+        Program own = shared.types().program(false);
         return new RulesStatus(
                 own.version(),
                 s.log().version(),
                 s.log().origin().version(),
                 volatileState.halted(),
-                shared.decisions().format(),
+                own.format(),
                 s.log().format(),
                 own.shape().id(),
                 s.log().shape().id(),

@@ -4,7 +4,7 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
-import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.message.HeapReading;
 import java.io.File;
 import java.lang.management.ManagementFactory;

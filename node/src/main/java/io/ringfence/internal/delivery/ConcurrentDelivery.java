@@ -3,9 +3,9 @@ package io.ringfence.internal.delivery;
 import io.ringfence.LeaderTask.Leadership;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
-import io.ringfence.internal.config.MemoryBudget;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.Deliveries.Delivery;
+import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.protocol.Payload;
@@ -70,7 +70,7 @@ final class ConcurrentDelivery<E, C> {
         this.outbox = outbox;
         this.policy = outbox.handler().policy().orElseThrow();
         this.run = run;
-        this.effects = codec.shared().decisions().effects();
+        this.effects = codec.shared().effects();
         this.calls =
                 ThreadLocal.withInitial(
                         () -> new HandlerCalls(group(), outbox.name(), effects, settings));

@@ -38,7 +38,7 @@ public final class DeliveryRun {
      */
     public DeliveryRun(GroupContext shared, Requester<?, ?> requester, Duration timeout) {
         this.shared = shared;
-        this.effects = shared.decisions().effects();
+        this.effects = shared.effects();
         this.requester = requester;
         this.timeout = timeout;
     }

@@ -32,8 +32,7 @@ record HandlerCodec<E, C>(GroupContext shared, EventSourcedMachine<?, C, E, ?> m
     /** Calls the handler, and encodes its command. A retried dead letter keeps its key. */
     Optional<Payload> handle(Outbox.Each<E, C> target, OutboxEvent event) throws Exception {
         Optional<C> command =
-                shared.decisions()
-                        .traces()
+                shared.traces()
                         .deliver(
                                 target.name(),
                                 List.of(event),

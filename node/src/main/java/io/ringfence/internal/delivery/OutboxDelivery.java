@@ -70,7 +70,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
             Requester<C, ?> requester,
             DeliverySettings settings) {
         this.shared = shared;
-        this.effects = shared.decisions().effects();
+        this.effects = shared.effects();
         this.codec = new HandlerCodec<>(shared, machine);
         this.settings = settings;
         this.outbox = outbox;
@@ -172,7 +172,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     }
 
     private Callable<?> traced(List<OutboxEvent> batch, Callable<?> call) {
-        return () -> shared.decisions().traces().deliver(outbox.name(), batch, call);
+        return () -> shared.traces().deliver(outbox.name(), batch, call);
     }
 
     private List<OutboxEvent> batch(OutboxQueue queue) {

@@ -53,13 +53,13 @@ final class PositionedWrites<E> {
                         token,
                         known,
                         pending.outbox(outbox).after(known),
-                        refused.filter(any -> shared.decisions().effects().isAccepted(outbox)));
+                        refused.filter(any -> shared.effects().isAccepted(outbox)));
         PositionedTarget.Attempt attempt =
                 new PositionedTarget.Attempt(
                         shared.group(),
                         check.owner(),
                         token.epoch().value(),
-                        shared.decisions().effects().nextAttempt(),
+                        shared.effects().nextAttempt(),
                         statementTimeout,
                         check::resume);
         return () -> target.write(attempt, events.get());
@@ -71,7 +71,7 @@ final class PositionedWrites<E> {
 
     /** An acceptance applies only to the position that the status has shown to the operator. */
     void refused(Position found) {
-        if (!refused.equals(Optional.of(found))) shared.decisions().effects().unaccept(outbox);
+        if (!refused.equals(Optional.of(found))) shared.effects().unaccept(outbox);
         refused = Optional.of(found);
     }
 }

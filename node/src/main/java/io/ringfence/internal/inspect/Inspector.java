@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Index;
@@ -112,8 +111,8 @@ public final class Inspector {
      */
     private ObjectNode state(Listing listing, Page page) {
         String path = listing.name();
-        LeaderDecisions.AppliedState applied =
-                shared.decisions().state().orElseThrow(Inspector::recovering);
+        PublishedState.AppliedState applied =
+                shared.published().state().orElseThrow(Inspector::recovering);
         Object value = at(applied.state(), listing);
         Optional<Children> children = Children.of(value);
         ObjectNode result =
@@ -177,8 +176,8 @@ public final class Inspector {
 
     /** The name of an outbox that has events, dead letters or a handler here. */
     private String known(Listing listing) {
-        if (shared.decisions().state().isEmpty()) throw recovering();
-        return shared.decisions().effects().status().outboxes().stream()
+        if (shared.published().state().isEmpty()) throw recovering();
+        return shared.effects().status().outboxes().stream()
                 .map(OutboxStatus::name)
                 .filter(listing.name()::equals)
                 .findFirst()
@@ -186,8 +185,8 @@ public final class Inspector {
     }
 
     private PendingEffects pending() {
-        if (shared.decisions().state().isEmpty()) throw recovering();
-        return shared.decisions().effects().pending();
+        if (shared.published().state().isEmpty()) throw recovering();
+        return shared.effects().pending();
     }
 
     private static IllegalStateException recovering() {

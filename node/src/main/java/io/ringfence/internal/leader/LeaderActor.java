@@ -17,7 +17,7 @@ import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
+import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.RuleLog;
 import io.ringfence.internal.context.ServingText;
 import io.ringfence.internal.membership.GroupNodes;
@@ -346,7 +346,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
 
     /** Rejects the request, and returns false, if the sessions have no room for its reply. */
     private boolean admits(Operation operation, Requests.Caller caller) {
-        Sessions sessions = shared.decisions().applied().sessions();
+        Sessions sessions = shared.published().applied().sessions();
         if (sessions.isEmpty() || !(state.serving() instanceof ServingState.Serving)) return true;
         Optional<Rejection> full =
                 SessionMemory.rejection(operation, sessions, shared.budget().stateBytes());
@@ -358,7 +358,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private void closeSessions() {
         closedAtMillis = state.clock().nowMillis();
         if (!(state.serving() instanceof ServingState.Serving)) return;
-        LeaderDecisions.AppliedSessions applied = shared.decisions().applied();
+        PublishedState.AppliedSessions applied = shared.published().applied();
         long stepsMillis = state.replication().orElseThrow().log().stepsMillis();
         long steadyMillis = LeaderRules.timeMillis(state) - stepsMillis;
         long bytesMax = shared.budget().stateBytes();
@@ -432,7 +432,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
 
     /** Present if this leader's partition has to learn what its group has activated. */
     private Optional<Local.GroupRelease> newGroupRelease() {
-        Optional<Local.GroupRelease> now = shared.decisions().types().groupRelease();
+        Optional<Local.GroupRelease> now = shared.types().groupRelease();
         return now.equals(state.groupRelease()) ? Optional.empty() : now;
     }
 

@@ -26,7 +26,7 @@ final class Proposals {
         if (operation instanceof Operation.Acknowledge m) {
             MachineMessage.Acknowledge decoded = EffectsCodec.acknowledge(number, m.payload());
             if (EffectsCodec.isAcceptance(m.payload())) {
-                shared.decisions().effects().accept(decoded.acknowledgement().outbox());
+                shared.effects().accept(decoded.acknowledgement().outbox());
             }
             return decoded;
         }

@@ -71,7 +71,7 @@ record CourierTask(
 
     private final class Port implements CourierPort {
         private final Leadership leadership;
-        private final GroupEffects effects = replica.shared().decisions().effects();
+        private final GroupEffects effects = replica.shared().effects();
         private final DeliveryRun run =
                 new DeliveryRun(replica.shared(), replica.requester(), TIMEOUT);
         private final long startNanos = System.nanoTime();

@@ -12,8 +12,8 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
-import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.MemberChange;
@@ -75,7 +75,7 @@ public final class NodePartitions<C, R> {
                         work -> DaemonThreads.named("ringfence-partitions-" + host.group(), work));
         Adapter.toClassic(host.system()).registerOnTermination(thread::shutdownNow);
         this.host = host;
-        Program own = host.table().shared().decisions().types().program(false);
+        Program own = host.table().shared().types().program(false);
         this.release = own.version() + " " + own.format() + " " + own.shape().id();
         this.router =
                 new PartitionRouter<>(

@@ -104,13 +104,7 @@ public record NodeReport(
                             .orElse(-1),
                     published
                             .fence()
-                            .map(
-                                    fence ->
-                                            Backlog.of(
-                                                    shared.decisions()
-                                                            .effects()
-                                                            .status()
-                                                            .outboxes()))
+                            .map(fence -> Backlog.of(shared.effects().status().outboxes()))
                             .orElse(Backlog.NONE));
         }
     }

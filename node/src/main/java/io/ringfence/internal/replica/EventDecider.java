@@ -9,7 +9,7 @@ import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.internal.context.DeclaredGrowth;
 import io.ringfence.internal.context.ExceptionText;
-import io.ringfence.internal.context.LeaderDecisions;
+import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.context.TypeLimits;
 import io.ringfence.internal.metrics.ReplicaMetrics;
@@ -41,7 +41,7 @@ record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine,
         int bytesMax,
         ReplicaMetrics metrics,
-        LeaderDecisions decisions,
+        GroupContext shared,
         long stepsMillis,
         long origin,
         TypeLimits types)
@@ -52,16 +52,16 @@ record EventDecider<S, C>(
             EventSourcedMachine<S, C, ?, ?> machine,
             int bytesMax,
             ReplicaMetrics metrics,
-            LeaderDecisions decisions,
+            GroupContext shared,
             long stepsMillis) {
         this(
                 machine,
                 bytesMax,
                 metrics,
-                decisions,
+                shared,
                 stepsMillis,
                 ORIGINS.nextLong() | 1,
-                decisions.types().limits(TypeReaders.NONE));
+                shared.types().limits(TypeReaders.NONE));
     }
 
     @Override
@@ -81,7 +81,7 @@ record EventDecider<S, C>(
             return EncodedDecision.refused(ExceptionText.unreadable(e), state);
         }
         EncodedDecision<S> decision = decide(inFormat, state, decoded, command, version);
-        boolean named = decisions.isInspected() && decoded != null;
+        boolean named = shared.inspected() && decoded != null;
         return named ? decision.withCommandType(ValueText.typeOf(decoded)) : decision;
     }
 
@@ -96,14 +96,16 @@ record EventDecider<S, C>(
         try {
             return limited(
                     state,
-                    decisions
-                            .traces()
+                    shared.traces()
                             .decide(
                                     entry.metadata(),
                                     command,
                                     () ->
                                             inFormat.decide(
-                                                    state, context, command, decisions.guard())));
+                                                    state,
+                                                    context,
+                                                    command,
+                                                    shared.decisions().guard())));
         } catch (EventSourcedMachine.EncodingFailure e) {
             errors().log("encoding a decision", e);
             return EncodedDecision.refused(FailureText.of(e), state);
@@ -130,7 +132,7 @@ record EventDecider<S, C>(
                                     state,
                                     context(id, stampMillis, version, Metadata.NONE),
                                     key,
-                                    decisions.guard()));
+                                    shared.decisions().guard()));
         } catch (Throwable e) {
             errors().log("deciding on a timer", e);
             return EncodedDecision.refused(FailureText.of(e), state);
@@ -165,7 +167,7 @@ record EventDecider<S, C>(
 
     @Override
     public EventDecider<S, C> afterSteps(long sumMillis) {
-        return new EventDecider<>(machine, bytesMax, metrics, decisions, sumMillis, origin, types);
+        return new EventDecider<>(machine, bytesMax, metrics, shared, sumMillis, origin, types);
     }
 
     @Override
@@ -175,10 +177,10 @@ record EventDecider<S, C>(
                 machine,
                 bytesMax,
                 metrics,
-                decisions,
+                shared,
                 stepsMillis,
                 origin,
-                decisions.types().limits(readers));
+                shared.types().limits(readers));
     }
 
     @Override
@@ -199,25 +201,25 @@ record EventDecider<S, C>(
     @Override
     public void fired(ScheduledTimer timer, long stampMillis, Optional<String> failure) {
         if (failure.isEmpty()) {
-            decisions.effects().metrics().fired(stampMillis - timer.atMillis());
+            shared.effects().metrics().fired(stampMillis - timer.atMillis());
             return;
         }
-        decisions.effects().metrics().postponed();
+        shared.effects().metrics().postponed();
         errors().logPostponed(timer.key(), failure.get());
     }
 
     @Override
     public EffectsLimits limits() {
-        return decisions.effects().limits();
+        return shared.effects().limits();
     }
 
     @Override
     public boolean usesEffects() {
-        return decisions.usesEffects();
+        return shared.effects().areUsed();
     }
 
     private MachineErrors errors() {
-        return decisions.errors();
+        return shared.errors();
     }
 
     @Override

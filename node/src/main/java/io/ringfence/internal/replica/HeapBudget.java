@@ -1,7 +1,7 @@
 package io.ringfence.internal.replica;
 
 import com.sun.management.ThreadMXBean;
-import io.ringfence.internal.config.Heap;
+import io.ringfence.internal.memory.Heap;
 import java.lang.management.ManagementFactory;
 import java.util.Iterator;
 import java.util.function.Consumer;

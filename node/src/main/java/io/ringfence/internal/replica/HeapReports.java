@@ -1,6 +1,6 @@
 package io.ringfence.internal.replica;
 
-import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.HeapReading;

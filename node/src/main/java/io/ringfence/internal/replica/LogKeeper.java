@@ -1,10 +1,10 @@
 package io.ringfence.internal.replica;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.LogBudget;
-import io.ringfence.internal.config.NodeHeap;
-import io.ringfence.internal.config.SkippedSnapshots;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.memory.LogBudget;
+import io.ringfence.internal.memory.NodeHeap;
+import io.ringfence.internal.memory.SkippedSnapshots;
 import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.ReplicaRules;

@@ -15,8 +15,8 @@ import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
+import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupTypes;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.persistence.snapshot.SnapshotReader;
@@ -53,7 +53,7 @@ public final class Machine<S, C, R> {
     private final StateMachine<S, C, R> stateMachine;
     private final int replyBytesMax;
     private final ChangeHistory<R> changes;
-    private final LeaderDecisions decisions;
+    private final GroupContext shared;
     private final MachineCalls calls;
     private final AppliedDigest appliedDigest = new AppliedDigest();
     private S state;
@@ -79,9 +79,9 @@ public final class Machine<S, C, R> {
             StateMachine<S, C, R> stateMachine,
             int replyBytesMax,
             ChangeHistory<R> changes,
-            LeaderDecisions decisions) {
-        this.decisions = decisions;
-        this.calls = new MachineCalls(decisions.errors());
+            GroupContext shared) {
+        this.shared = shared;
+        this.calls = new MachineCalls(shared.errors());
         this.stateMachine = stateMachine;
         this.replyBytesMax = replyBytesMax;
         this.changes = changes;
@@ -108,7 +108,7 @@ public final class Machine<S, C, R> {
     }
 
     private MachineErrors errors() {
-        return decisions.errors();
+        return shared.errors();
     }
 
     /** The rejection for a request on which the state machine threw. Thread-safe. */
@@ -125,9 +125,13 @@ public final class Machine<S, C, R> {
     /** A new instance in the initial state. Also clears the change history. */
     Machine<S, C, R> reset() {
         changes.restartAfter(EntryId.ZERO);
-        decisions.applied(EntryId.ZERO, Sessions.NONE, 0);
-        decisions.state(EntryId.ZERO, null);
-        return new Machine<>(stateMachine, replyBytesMax, changes, decisions);
+        shared.published().applied(EntryId.ZERO, Sessions.NONE, 0);
+        publishState(EntryId.ZERO, null);
+        return new Machine<>(stateMachine, replyBytesMax, changes, shared);
+    }
+
+    private void publishState(EntryId at, S now) {
+        if (shared.inspected()) shared.published().state(at, now);
     }
 
     /** The content of a snapshot. */
@@ -139,13 +143,16 @@ public final class Machine<S, C, R> {
         machine.state = restored.state();
         machine.sessions = restored.sessions();
         machine.effects = restored.effects();
-        decisions.effects().applied(snapshot.index(), restored.effects());
-        decisions.state(snapshot.at(), restored.state());
+        shared.effects().applied(snapshot.index(), restored.effects());
+        publishState(snapshot.at(), restored.state());
         machine.applied = snapshot.at();
         machine.stampMillis = snapshot.position().stampMillis();
         machine.stepsMillis = snapshot.position().stepsMillis();
-        decisions.applied(
-                snapshot.at(), restored.sessions(), machine.stampMillis - machine.stepsMillis);
+        shared.published()
+                .applied(
+                        snapshot.at(),
+                        restored.sessions(),
+                        machine.stampMillis - machine.stepsMillis);
         machine.version = snapshot.position().version();
         machine.useFormat(snapshot.position().format(), snapshot.position().shape());
         machine.appliedDigest.resumeFrom(snapshot.chain());
@@ -169,7 +176,7 @@ public final class Machine<S, C, R> {
             return Optional.empty();
         }
         EventDecider<S, C> decider =
-                new EventDecider<>(machine, bytesMax, metrics, decisions, stepsMillis);
+                new EventDecider<>(machine, bytesMax, metrics, shared, stepsMillis);
         return Optional.of(
                 new DecidingState<>(decider, state, sessions, format, effects, stepsMillis));
     }
@@ -187,11 +194,11 @@ public final class Machine<S, C, R> {
 
     /** A placement table has the version of the application. */
     private int knownVersion() {
-        return Math.max(stateMachine.version(), decisions.version());
+        return Math.max(stateMachine.version(), shared.types().version());
     }
 
     GroupTypes types() {
-        return decisions.types();
+        return shared.types();
     }
 
     /** The codec of snapshots in that data format. Thread-safe. */
@@ -233,9 +240,9 @@ public final class Machine<S, C, R> {
     /** Makes the applied entries visible to watches and outbox handlers. */
     void publishChanges() {
         changes.publishUpTo(applied);
-        decisions.effects().applied(applied.index(), effects);
-        decisions.state(applied, state);
-        decisions.applied(applied, sessions, stampMillis - stepsMillis);
+        shared.effects().applied(applied.index(), effects);
+        publishState(applied, state);
+        shared.published().applied(applied, sessions, stampMillis - stepsMillis);
     }
 
     EntryId applied() {
@@ -283,7 +290,7 @@ public final class Machine<S, C, R> {
     /** Applies a leader's decision, unless its session rejects it or marks it as a duplicate. */
     private Reply<R> decided(Entry entry, Content.Decided decided) {
         Remembered what = Remembered.of(entry.id(), decided);
-        Optional<DecidingState<?>> computed = decisions.after(entry.id());
+        Optional<DecidingState<?>> computed = shared.decisions().after(entry.id());
         if (decided.session().isEmpty()) {
             change(entry, decided, computed);
             return Reply.outcome(entry.id(), replies.outcome(what));

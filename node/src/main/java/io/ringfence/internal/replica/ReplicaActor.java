@@ -20,7 +20,6 @@ import akka.persistence.typed.javadsl.SignalHandler;
 import com.typesafe.config.Config;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.client.Actors;
-import io.ringfence.internal.config.NodeHeap;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PermanentFailure;
@@ -28,6 +27,7 @@ import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.RuleLog;
 import io.ringfence.internal.context.Ticks;
 import io.ringfence.internal.context.TypeProblems;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -171,7 +171,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private static ReplicaRules rules(GroupContext shared, boolean reader) {
         Follower.Times times = shared.settings().times();
         SnapshotSettings snapshotSettings = shared.settings().snapshots();
-        Program program = shared.decisions().types().program(reader);
+        Program program = shared.types().program(reader);
         return ReplicaRules.of(shared.roster(), times, snapshotSettings, program);
     }
 
@@ -315,12 +315,12 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     /** The inbox of a refused release stays closed until the group's actor stops the replica. */
     private boolean isRefused(ReplicaState state) {
-        return !shared.decisions().types().follow(state.log().shape());
+        return !shared.types().follow(state.log().shape());
     }
 
     /** The restart replays the log with the defaults of its newest shape (ADR 0073). */
     private void followDefaults(ReplicaState state) {
-        boolean changed = shared.decisions().types().followDefaults(state.log().shape());
+        boolean changed = shared.types().followDefaults(state.log().shape());
         if (changed && (applier.isRestoring() || !applier.applied().equals(EntryId.ZERO))) {
             String why = "the log has defaults for fields that its older entries lack";
             context.getLog()
@@ -470,7 +470,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         volatileState = VolatileState.NONE;
         written = state;
         if (isRefused(state)) return;
-        shared.decisions().types().followDefaults(state.log().shape());
+        shared.types().followDefaults(state.log().shape());
         applier.reset();
         ReplicaDecision decision = rules.on(state, volatileState, new Local.Recovered());
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));

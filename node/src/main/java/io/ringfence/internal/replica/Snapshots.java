@@ -134,11 +134,11 @@ final class Snapshots {
      */
     private void check(ReplicaState state, Snapshot snapshot) {
         LogPosition at = snapshot.position();
-        int version = Math.max(machine.version(), shared.decisions().version());
+        int version = Math.max(machine.version(), shared.types().version());
         boolean later =
                 at.version() > version
                         || at.format() > MachineFormats.HIGHEST
-                        || !shared.decisions().types().reads(at.shape());
+                        || !shared.types().reads(at.shape());
         if (later || state.snapshots().ids().contains(snapshot.id())) {
             chunks.check(snapshot);
             return;
@@ -147,8 +147,7 @@ final class Snapshots {
         chunks.checkAndDecode(
                 snapshot,
                 DataFormat.in(
-                        at.format(),
-                        shared.decisions().types().withDefaults(machine.snapshots(), at.shape())),
+                        at.format(), shared.types().withDefaults(machine.snapshots(), at.shape())),
                 cause -> self.tell(new ReplicaMessage.Undecodable(snapshot.id(), cause)));
     }
 

@@ -1,7 +1,7 @@
 package io.ringfence.internal.replica;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.NodeHeap;
+import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.Retention;

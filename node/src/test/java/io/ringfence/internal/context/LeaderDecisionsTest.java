@@ -52,24 +52,18 @@ class LeaderDecisionsTest {
 
     @Test
     void builtInStateMachinesReportTheDataFormatOfClockSteps() {
-        assertThat(
-                        LeaderDecisions.of("group", AtomicCounter.machine(), GroupEffects.none())
-                                .format())
+        assertThat(Contexts.of(AtomicCounter.machine()).types().program(false).format())
                 .isEqualTo(MachineFormats.HIGHEST);
-        assertThat(LeaderDecisions.of("group", Suite.machine(), GroupEffects.none()).format())
+        assertThat(Contexts.of(Suite.machine()).types().program(false).format())
                 .isEqualTo(MachineFormats.HIGHEST);
-        assertThat(
-                        LeaderDecisions.of("group", new KeyExpiry().machine(), GroupEffects.none())
-                                .format())
+        assertThat(Contexts.of(new KeyExpiry().machine()).types().program(false).format())
                 .isEqualTo(MachineFormats.HIGHEST);
     }
 
     @Test
     void anUndecodableCommandIsRejectedOnceAVersionIsActive() {
         SpeculativeState reads =
-                LeaderDecisions.of("counter", AtomicCounter.machine(), GroupEffects.none())
-                        .fixedState()
-                        .orElseThrow();
+                Contexts.of(AtomicCounter.machine()).decisions().fixedState().orElseThrow();
         Entry command = Entry.of(EntryId.of(1, 1), 5, new Content.Command(Payload.utf8("draw")));
         assertThat(reads.decide(command, 0, 0).entry()).isSameAs(command);
         Entry refused = reads.decide(command, 1, 0).entry();

@@ -9,8 +9,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Roster;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -33,13 +31,7 @@ class TicksTest {
     private final ManualTime time = ManualTime.get(kit.system());
     private final TestProbe<String> heard = kit.createTestProbe();
     private final GroupContext shared =
-            new GroupContext(
-                    Roster.of("g", "r1"),
-                    Settings.of(config),
-                    GroupClock.system(),
-                    new PublishedState(),
-                    GroupMetrics.none(),
-                    LeaderDecisions.none());
+            Contexts.of(Roster.of("g", "r1"), config, GroupClock.system(), new PublishedState());
 
     @AfterEach
     void stop() {

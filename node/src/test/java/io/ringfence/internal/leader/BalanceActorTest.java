@@ -12,16 +12,14 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.TestNode;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.ClusterStates;
 import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.LeaderManagerMessage.YieldLeadership;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.ReplicaId;
@@ -128,14 +126,7 @@ class BalanceActorTest {
         PublishedState published = new PublishedState();
         published.replica(new PublishedState.View(ReplicaState.blank(R1), led, EntryId.ZERO));
         published.serving(new ServingState.Serving(Term.of(1)));
-        GroupContext shared =
-                new GroupContext(
-                        roster,
-                        Settings.of(CONFIG),
-                        GroupClock.system(),
-                        published,
-                        GroupMetrics.none(),
-                        LeaderDecisions.none());
+        GroupContext shared = Contexts.of(roster, CONFIG, GroupClock.system(), published);
         balance.tell(new BalanceActor.Started(shared, leadership.getRef()));
     }
 }

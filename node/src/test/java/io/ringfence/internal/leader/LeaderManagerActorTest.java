@@ -17,12 +17,11 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.TestMember;
 import io.ringfence.TestNode;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderManagerMessage;
@@ -33,7 +32,6 @@ import io.ringfence.internal.message.LeaderManagerMessage.Transfer;
 import io.ringfence.internal.message.LeaderManagerMessage.Transferred;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.ReplicaActor;
@@ -131,14 +129,7 @@ class LeaderManagerActorTest {
     @BeforeEach
     void followTheLeaderOfR1() {
         Config config = kit.system().settings().config();
-        shared =
-                new GroupContext(
-                        ROSTER,
-                        Settings.of(config),
-                        new Clock(nowMillis),
-                        new PublishedState(),
-                        GroupMetrics.none(),
-                        LeaderDecisions.none());
+        shared = Contexts.of(ROSTER, config, new Clock(nowMillis), new PublishedState());
         ActorRef<GroupActorMessage> group = kit.spawn(Behaviors.ignore());
         replica = spawnReplica(config, group);
         Term term = Term.of(1);
@@ -168,7 +159,7 @@ class LeaderManagerActorTest {
                                 counter,
                                 1_000,
                                 new ChangeHistory<>(counter.codec(), 1_000, () -> 0),
-                                LeaderDecisions.none()),
+                                Contexts.standard()),
                         new Storage(
                                 "ringfence|" + id + "|r3",
                                 "test.journal",

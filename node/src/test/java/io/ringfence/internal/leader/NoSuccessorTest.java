@@ -10,13 +10,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.ClusterStates;
 import io.ringfence.internal.membership.GroupNodes;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.leader.LeaderState;
 import java.util.List;
@@ -40,13 +39,7 @@ class NoSuccessorTest {
     /** The leader is on r1, and does not serve yet. */
     private static String reason(Roster roster, Member... members) {
         GroupContext shared =
-                new GroupContext(
-                        roster,
-                        SETTINGS,
-                        GroupClock.system(),
-                        new PublishedState(),
-                        GroupMetrics.none(),
-                        LeaderDecisions.none());
+                Contexts.of(roster, CONFIG, GroupClock.system(), new PublishedState());
         GroupNodes groupNodes =
                 GroupNodes.of(ClusterStates.of(List.of(members), List.of()), KIT.system(), shared);
         LeaderState leader = LeaderState.blank(roster, SETTINGS.replica(), SETTINGS.leader());

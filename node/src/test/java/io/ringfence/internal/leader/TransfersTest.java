@@ -12,20 +12,19 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.TestNode;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.LeaderManagerMessage.Transfer;
 import io.ringfence.internal.message.LeaderManagerMessage.Transferred;
 import io.ringfence.internal.message.LeaderManagerMessage.YieldLeadership;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.replica.PassingClock;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
@@ -42,21 +41,14 @@ class TransfersTest {
     private static final ReplicaId R1 = ReplicaId.of("r1");
     private static final ReplicaId R2 = ReplicaId.of("r2");
     private static final long WITHIN_MILLIS = 60_000;
-    private static final Settings SETTINGS =
-            Settings.of(
-                    RingfenceConfig.load(
-                            ConfigFactory.parseString(
-                                    "ringfence.replica = r2, akka.actor.provider = local")));
+    private static final Config CONFIG =
+            RingfenceConfig.load(
+                    ConfigFactory.parseString(
+                            "ringfence.replica = r2, akka.actor.provider = local"));
 
     private final PassingClock clock = new PassingClock();
     private final GroupContext shared =
-            new GroupContext(
-                    Roster.of("g", "r1", "r2", "r3"),
-                    SETTINGS,
-                    clock,
-                    new PublishedState(),
-                    GroupMetrics.none(),
-                    LeaderDecisions.none());
+            Contexts.of(Roster.of("g", "r1", "r2", "r3"), CONFIG, clock, new PublishedState());
     private Optional<ActorTestKit> started = Optional.empty();
 
     @AfterEach

@@ -10,12 +10,10 @@ import akka.cluster.MemberStatus;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import java.util.List;
@@ -34,13 +32,11 @@ class GroupNodesTest {
 
     private final ActorTestKit kit = ActorTestKit.create("test", CONFIG);
     private final GroupContext shared =
-            new GroupContext(
+            Contexts.of(
                     Roster.of("g", "r1", "r2", "r3"),
-                    Settings.of(CONFIG),
+                    CONFIG,
                     GroupClock.system(),
-                    new PublishedState(),
-                    GroupMetrics.none(),
-                    LeaderDecisions.none());
+                    new PublishedState());
 
     private final Member one = hosting("r1", 1, 1);
     private final Member two = hosting("r2", 2, 2);

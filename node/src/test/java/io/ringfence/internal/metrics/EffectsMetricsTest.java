@@ -19,7 +19,7 @@ class EffectsMetricsTest {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         MeterFactory meters = new MeterFactory();
         meters.addRegistry(registry);
-        GroupEffects effects = new GroupEffects(meters, () -> 0, () -> EffectsLimits.NONE);
+        GroupEffects effects = new GroupEffects(meters, false, () -> 0, () -> EffectsLimits.NONE);
         effects.addHandler("handled");
         OutboxEvent event = new OutboxEvent(new EventId(EntryId.of(1, 1), 0), 0, Payload.EMPTY, 1);
         for (int i = 0; i <= EffectsLimits.OUTBOXES_MAX; i++) {

@@ -12,7 +12,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.wire.WatchFormat;
-import io.ringfence.internal.context.LeaderDecisions;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
@@ -32,7 +32,7 @@ class ChangeHistoryTest {
     private final ChangeHistory<Long> history =
             new ChangeHistory<>(new Counter().codec(), 3, () -> ROOM_FOR_THREE);
     private final Machine<Long, String, Long> machine =
-            new Machine<>(new Counter(), 3, history, LeaderDecisions.none());
+            new Machine<>(new Counter(), 3, history, Contexts.standard());
 
     private void apply(long index, String command) {
         machine.apply(entry(1, index, command));

@@ -6,8 +6,7 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.internal.context.GroupEffects;
-import io.ringfence.internal.context.LeaderDecisions;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
@@ -61,13 +60,7 @@ final class MachineDriver<S, C, R> {
     Entry decide(Entry command) {
         SpeculativeState leader =
                 machine.speculativeState(BYTES_MAX, GroupMetrics.none().replica())
-                        .or(
-                                () ->
-                                        LeaderDecisions.of(
-                                                        "counter",
-                                                        machine.stateMachine(),
-                                                        GroupEffects.none())
-                                                .fixedState())
+                        .or(() -> Contexts.of(machine.stateMachine()).decisions().fixedState())
                         .orElseThrow();
         return leader.decide(command, 1, format).entry();
     }

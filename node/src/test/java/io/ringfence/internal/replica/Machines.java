@@ -1,7 +1,7 @@
 package io.ringfence.internal.replica;
 
 import io.ringfence.api.StateMachine;
-import io.ringfence.internal.context.LeaderDecisions;
+import io.ringfence.internal.context.Contexts;
 
 /** State machines at the start of a log, with a small change history. */
 final class Machines {
@@ -14,6 +14,6 @@ final class Machines {
                 stateMachine,
                 replyBytesMax,
                 new ChangeHistory<>(stateMachine.codec(), replyBytesMax, () -> KEPT_BYTES),
-                LeaderDecisions.none());
+                Contexts.standard());
     }
 }

@@ -10,8 +10,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.internal.context.GroupEffects;
-import io.ringfence.internal.context.LeaderDecisions;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
@@ -71,7 +70,7 @@ class RememberedRepliesTest {
                         release,
                         1_000,
                         new ChangeHistory<>(release.codec(), 1_000, () -> 0),
-                        LeaderDecisions.of("g", release, GroupEffects.none()));
+                        Contexts.of(release));
         TypeShape shape = MachineFormats.types(active).shape();
         machine.apply(entry(1, new Content.VersionRaised(1, TypeShape.FORMAT, false, shape)));
         machine.apply(

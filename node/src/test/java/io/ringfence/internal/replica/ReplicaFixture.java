@@ -13,17 +13,15 @@ import io.ringfence.CapturedLog;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkedSnapshot;
@@ -84,14 +82,7 @@ public final class ReplicaFixture implements AutoCloseable {
         leader = kit.createTestProbe(LeaderMessage.class);
         router = kit.createTestProbe(RouterMessage.class);
         group = kit.createTestProbe(GroupActorMessage.class);
-        shared =
-                new GroupContext(
-                        ROSTER,
-                        Settings.of(config),
-                        clock,
-                        new PublishedState(),
-                        GroupMetrics.none(),
-                        LeaderDecisions.none());
+        shared = Contexts.of(ROSTER, config, clock, new PublishedState());
         start();
     }
 

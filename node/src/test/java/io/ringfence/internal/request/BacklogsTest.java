@@ -11,20 +11,18 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Roster;
@@ -105,13 +103,8 @@ class BacklogsTest {
     @Test
     void requestsWaitWhileEarlierOnesHaveNotReachedTheLeader() {
         GroupContext shared =
-                new GroupContext(
-                        Roster.of("g", "r1"),
-                        Settings.of(CONFIG),
-                        GroupClock.system(),
-                        new PublishedState(),
-                        GroupMetrics.none(),
-                        LeaderDecisions.none());
+                Contexts.of(
+                        Roster.of("g", "r1"), CONFIG, GroupClock.system(), new PublishedState());
         ActorRef<RouterMessage> router =
                 HERE.spawn(RouterActor.create(shared, Backlogs.of(HERE.system())));
         ActorRef<LeaderMessage> leader = stalled();

@@ -12,19 +12,17 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Roster;
@@ -45,7 +43,6 @@ class EndedProcessTest {
             RingfenceConfig.load(
                     ConfigFactory.parseString(
                             "ringfence.replica = r1, akka.actor.provider = local"));
-    private static final Settings SETTINGS = Settings.of(CONFIG);
     private static final Duration OUTCOME_MAX = Duration.ofSeconds(1);
 
     /** Its address differs from that of a test inbox. */
@@ -60,13 +57,7 @@ class EndedProcessTest {
     private final List<Outcome<Payload>> outcomes = new ArrayList<>();
     private final PublishedState published = new PublishedState();
     private final GroupContext shared =
-            new GroupContext(
-                    Roster.of("g", "r1"),
-                    SETTINGS,
-                    GroupClock.system(),
-                    published,
-                    GroupMetrics.none(),
-                    LeaderDecisions.none());
+            Contexts.of(Roster.of("g", "r1"), CONFIG, GroupClock.system(), published);
     private final BehaviorTestKit<RouterMessage> router =
             BehaviorTestKit.create(
                     Behaviors.setup(c -> RouterActor.create(shared, new Backlogs(c.getSystem()))));

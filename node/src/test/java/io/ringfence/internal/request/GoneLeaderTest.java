@@ -6,20 +6,19 @@ import akka.actor.testkit.typed.Effect;
 import akka.actor.testkit.typed.javadsl.BehaviorTestKit;
 import akka.actor.testkit.typed.javadsl.TestInbox;
 import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
@@ -33,11 +32,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The messages that a router receives when a leader stops, in every possible order. */
 class GoneLeaderTest {
-    private static final Settings SETTINGS =
-            Settings.of(
-                    RingfenceConfig.load(
-                            ConfigFactory.parseString(
-                                    "ringfence.replica = r1, akka.actor.provider = local")));
+    private static final Config CONFIG =
+            RingfenceConfig.load(
+                    ConfigFactory.parseString(
+                            "ringfence.replica = r1, akka.actor.provider = local"));
 
     /** The router's inputs. */
     private enum Event {
@@ -60,13 +58,7 @@ class GoneLeaderTest {
         private final List<Outcome<Payload>> outcomes = new ArrayList<>();
         private final PublishedState published = new PublishedState();
         private final GroupContext shared =
-                new GroupContext(
-                        Roster.of("g", "r1"),
-                        SETTINGS,
-                        GroupClock.system(),
-                        published,
-                        GroupMetrics.none(),
-                        LeaderDecisions.none());
+                Contexts.of(Roster.of("g", "r1"), CONFIG, GroupClock.system(), published);
         private final BehaviorTestKit<RouterMessage> router =
                 BehaviorTestKit.create(
                         Behaviors.setup(

@@ -7,19 +7,17 @@ import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.ReaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
@@ -37,13 +35,7 @@ class GoneReplicaTest {
     private final ActorTestKit kit = ActorTestKit.create("test", config);
     private final PublishedState published = new PublishedState();
     private final GroupContext shared =
-            new GroupContext(
-                    Roster.of("g", "r1"),
-                    Settings.of(config),
-                    GroupClock.system(),
-                    published,
-                    GroupMetrics.none(),
-                    LeaderDecisions.none());
+            Contexts.of(Roster.of("g", "r1"), config, GroupClock.system(), published);
     private final ActorRef<ReplicaMessage> replica = kit.<ReplicaMessage>createTestProbe().getRef();
     private final ActorRef<RouterMessage> router = kit.<RouterMessage>createTestProbe().getRef();
     private final ActorRef<ReaderMessage> reader =

@@ -10,19 +10,17 @@ import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Roster;
@@ -46,13 +44,7 @@ class RouterActorTest {
                             "ringfence.replica = r1, akka.actor.provider = local"));
     private final ActorTestKit kit = ActorTestKit.create("test", config);
     private final GroupContext shared =
-            new GroupContext(
-                    Roster.of("g", "r1"),
-                    Settings.of(config),
-                    GroupClock.system(),
-                    new PublishedState(),
-                    GroupMetrics.none(),
-                    LeaderDecisions.none());
+            Contexts.of(Roster.of("g", "r1"), config, GroupClock.system(), new PublishedState());
     private final ActorRef<RouterMessage> router =
             kit.spawn(RouterActor.create(shared, Backlogs.of(kit.system())));
     private final TestProbe<ServingState> subscriber = kit.createTestProbe();

@@ -9,15 +9,13 @@ import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.api.internal.client.Backlogs;
+import io.ringfence.internal.context.Contexts;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
@@ -43,13 +41,7 @@ class SilentLeaderTest {
     private final ActorTestKit kit = ActorTestKit.create("test", config);
     private final ManualTime time = ManualTime.get(kit.system());
     private final GroupContext shared =
-            new GroupContext(
-                    Roster.of("g", "r1"),
-                    Settings.of(config),
-                    GroupClock.system(),
-                    new PublishedState(),
-                    GroupMetrics.none(),
-                    LeaderDecisions.none());
+            Contexts.of(Roster.of("g", "r1"), config, GroupClock.system(), new PublishedState());
     private final ActorRef<RouterMessage> router =
             kit.spawn(RouterActor.create(shared, Backlogs.of(kit.system())));
     private final TestProbe<ServingState> told = kit.createTestProbe();

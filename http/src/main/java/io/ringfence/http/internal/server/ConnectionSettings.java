@@ -1,9 +1,9 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.MemoryBudget;
-import io.ringfence.internal.config.MemoryBudget.Buffer;
-import io.ringfence.internal.config.MemoryBudget.SizeSetting;
+import io.ringfence.internal.memory.MemoryBudget;
+import io.ringfence.internal.memory.MemoryBudget.Buffer;
+import io.ringfence.internal.memory.MemoryBudget.SizeSetting;
 import java.time.Duration;
 
 /**

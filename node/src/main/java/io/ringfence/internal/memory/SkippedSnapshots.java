@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;

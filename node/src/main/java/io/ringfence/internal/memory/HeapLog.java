@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;

@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
 import com.sun.management.GcInfo;

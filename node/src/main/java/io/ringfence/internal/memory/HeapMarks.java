@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param fullBytes 0 if the marks are off
  */
-record HeapMarks(long maxBytes, long fullBytes) {
+public record HeapMarks(long maxBytes, long fullBytes) {
     private static final String SETTING = "ringfence.heap.full";
     private static final Pattern PERCENT = Pattern.compile("([0-9]{2}) ?%");
     private static final int PERCENT_MAX = 90;
@@ -19,7 +19,7 @@ record HeapMarks(long maxBytes, long fullBytes) {
     private static final int SPARE_DIVISOR = 12;
 
     /** Throws {@link ConfigException} if the setting is invalid. */
-    static HeapMarks of(Config config, long maxBytes) {
+    public static HeapMarks of(Config config, long maxBytes) {
         String value = config.getString(SETTING).strip();
         if (value.equals("off") || value.equals("false")) return new HeapMarks(maxBytes, 0);
         Matcher matcher = PERCENT.matcher(value);

@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,8 +8,8 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
-import io.ringfence.internal.config.MemoryBudget.Buffer;
-import io.ringfence.internal.config.MemoryBudget.SizeSetting;
+import io.ringfence.internal.memory.MemoryBudget.Buffer;
+import io.ringfence.internal.memory.MemoryBudget.SizeSetting;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import static io.ringfence.protocol.message.HeapLevel.CRITICAL;
 import static io.ringfence.protocol.message.HeapLevel.FULL;

@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;

@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.TestJvm;
-import io.ringfence.internal.config.Heap.Kind;
+import io.ringfence.internal.memory.Heap.Kind;
 import io.ringfence.protocol.message.HeapLevel;
 import java.io.IOException;
 import java.lang.ref.Reference;

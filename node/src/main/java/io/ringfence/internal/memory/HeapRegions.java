@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import java.lang.management.ManagementFactory;
 import java.util.regex.Matcher;

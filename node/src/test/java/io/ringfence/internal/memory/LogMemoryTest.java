@@ -1,4 +1,4 @@
-package io.ringfence.internal.config;
+package io.ringfence.internal.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

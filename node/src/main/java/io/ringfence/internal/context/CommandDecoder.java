@@ -1,0 +1,113 @@
+package io.ringfence.internal.context;
+
+import io.ringfence.api.Codec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Growth;
+import io.ringfence.protocol.log.SpeculativeState;
+import io.ringfence.protocol.types.TypeReaders;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Rejects a command that this release cannot decode, instead of appending it. A replica of a later
+ * release might decode it, and its state would diverge.
+ */
+final class CommandDecoder implements SpeculativeState {
+    private final StateMachine<?, ?, ?> machine;
+
+    /** One for each data format. */
+    private final List<Codec<?, ?>> codecs;
+
+    private final TypeLimits limits;
+    private final GroupTypes types;
+    private final MachineErrors errors;
+    private final PublishedState published;
+
+    CommandDecoder(
+            StateMachine<?, ?, ?> machine,
+            GroupTypes types,
+            TypeReaders readers,
+            MachineErrors errors,
+            PublishedState published) {
+        this.limits = types.limits(readers);
+        this.types = types;
+        this.errors = errors;
+        this.published = published;
+        Codec<?, ?> codec = machine.codec();
+        this.machine = machine;
+        this.codecs =
+                IntStream.rangeClosed(DataFormat.FIRST, DataFormat.CURRENT)
+                        .<Codec<?, ?>>mapToObj(each -> MachineFormats.in(each, codec))
+                        .toList();
+    }
+
+    @Override
+    public Prepared decide(Entry command, int version, int format) {
+        // Until a version is active, some replicas may not support rejection entries.
+        if (version == 0) return new Prepared(command, this);
+        Content.Command c = (Content.Command) command.content();
+        try {
+            Codec<?, ?> codec = codecs.get(Math.min(format, DataFormat.CURRENT));
+            Object read = codec.decodeCommand(c.payload().toByteArray());
+            Entry entry =
+                    limits.gate().isOpen(ReleaseTypes.COMMANDS)
+                            ? command
+                            : encodedAgain(command, codec);
+            return new Prepared(entry.attachDecoded(read), this, limits.ofCommand(read));
+        } catch (Throwable e) {
+            Optional<String> early =
+                    MachineFormats.isJson(machine.codec())
+                            ? limits.ofUndecodable(e)
+                            : Optional.empty();
+            if (early.isPresent()) return new Prepared(command, this, early);
+            errors.logIfUnexpected("decoding a command", e);
+            Content refused = Content.Decided.refused(ExceptionText.unreadable(e), c.session());
+            return new Prepared(Entry.of(command.id(), command.stampMillis(), refused), this);
+        }
+    }
+
+    /** A client names a new field also when it has its default, which the group leaves out. */
+    private static <C> Entry encodedAgain(Entry entry, Codec<C, ?> codec) {
+        Content.Command sent = (Content.Command) entry.content();
+        Payload bytes =
+                Payload.wrap(
+                        codec.encodeCommand(codec.decodeCommand(sent.payload().toByteArray())));
+        return Entry.of(
+                entry.id(),
+                entry.stampMillis(),
+                new Content.Command(bytes, sent.session(), sent.metadata()));
+    }
+
+    @Override
+    public SpeculativeState readBy(TypeReaders readers) {
+        return readers.equals(limits.readers())
+                ? this
+                : new CommandDecoder(machine, types, readers, errors, published);
+    }
+
+    @Override
+    public Growth growth(Payload command, Prepared decided, int format) {
+        return decided.entry().content() instanceof Content.Command
+                ? DeclaredGrowth.of(machine, command, format, errors)
+                : Growth.NONE;
+    }
+
+    @Override
+    public Optional<Seen> seen(InSession command) {
+        PublishedState.AppliedSessions known = published.applied();
+        return Optional.of(new Seen(known.at(), known.sessions().isSettled(command, known.at())));
+    }
+
+    @Override
+    public SpeculativeState after(Entry entry) {
+        return this;
+    }
+}

@@ -1,0 +1,64 @@
+package io.ringfence.internal.context;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.RingfenceConfig;
+import io.ringfence.Settings;
+import io.ringfence.api.StateMachine;
+import io.ringfence.internal.memory.MemoryBudget;
+import io.ringfence.internal.metrics.GroupMetrics;
+import io.ringfence.internal.metrics.Traces;
+import io.ringfence.protocol.Roster;
+import java.util.Optional;
+
+/** The contexts of groups that run without a node. Each has the default budget for itself. */
+public final class Contexts {
+    private static final Config DEFAULTS =
+            RingfenceConfig.load(ConfigFactory.parseString("ringfence.replica = r1"));
+
+    private Contexts() {}
+
+    /** A group that reports no release, and whose leader does not decode commands. */
+    public static GroupContext of(
+            Roster roster, Config config, GroupClock clock, PublishedState published) {
+        return of(roster, config, clock, published, GroupTypes.none(), LeaderDecisions.none());
+    }
+
+    /** Such a group of one, with the default settings. */
+    public static GroupContext standard() {
+        return of(Roster.of("g", "r1"), DEFAULTS, GroupClock.system(), new PublishedState());
+    }
+
+    /** A group of one that runs the state machine, with the default settings. */
+    public static GroupContext of(StateMachine<?, ?, ?> machine) {
+        GroupTypes types = GroupTypes.of(machine, false);
+        PublishedState published = new PublishedState();
+        LeaderDecisions decisions =
+                LeaderDecisions.of(machine, types, new MachineErrors("g"), published);
+        return of(Roster.of("g", "r1"), DEFAULTS, GroupClock.system(), published, types, decisions);
+    }
+
+    private static GroupContext of(
+            Roster roster,
+            Config config,
+            GroupClock clock,
+            PublishedState published,
+            GroupTypes types,
+            LeaderDecisions decisions) {
+        return new GroupContext(
+                roster,
+                Settings.of(config),
+                clock,
+                published,
+                GroupMetrics.none(),
+                types,
+                GroupEffects.none(),
+                Traces.NONE,
+                new MachineErrors("g"),
+                decisions,
+                false,
+                MemoryBudget.standard(),
+                false,
+                Optional.empty());
+    }
+}
