@@ -1,7 +1,7 @@
 package io.ringfence;
 
 import com.typesafe.config.Config;
-import io.ringfence.internal.config.ElectionTimes;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.protocol.leader.Candidacy;
 
 /**
@@ -49,8 +49,8 @@ public record FailoverBound(
      * @throws com.typesafe.config.ConfigException when a setting is missing or invalid
      */
     public static FailoverBound of(Config config) {
-        Candidacy.Times times = ElectionTimes.of(config);
         Settings settings = Settings.of(config);
+        Candidacy.Times times = SettingsTree.election(config, settings.leader());
         return new FailoverBound(
                 times.silence(),
                 0,

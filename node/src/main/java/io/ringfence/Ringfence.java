@@ -47,7 +47,7 @@ public final class Ringfence implements Extension {
         Config config = system.settings().config();
         RingfenceConfig.check(config);
         system.log().info("{}", FailoverBound.of(config));
-        this.nodeGroups = new NodeGroups(system, Settings.of(config));
+        this.nodeGroups = new NodeGroups(system);
     }
 
     /**

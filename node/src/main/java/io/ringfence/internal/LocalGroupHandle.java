@@ -30,7 +30,6 @@ import io.ringfence.api.internal.client.SessionRequester;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.delivery.DeliverySettings;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.internal.message.GroupActorMessage;
@@ -79,7 +78,6 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     private final Requester<C, R> requester;
     private final Watches<C, R> watches;
     private final Optional<Inspector> inspector;
-    private final DeliverySettings delivery;
     private final LocalOutboxes<C, R> outboxes;
     private final GroupActorMessage.Refs refs;
     private final CompletableFuture<?> end;
@@ -118,9 +116,10 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
         this.refs = refs;
         requester.observeBy(shared.traces());
         this.inspector =
-                shared.inspected() ? Optional.of(new Inspector(shared, machine)) : Optional.empty();
-        this.delivery = DeliverySettings.of(system.settings().config());
-        this.outboxes = new LocalOutboxes<>(shared, machine, requester, delivery);
+                shared.groupSettings().inspector()
+                        ? Optional.of(new Inspector(shared, machine))
+                        : Optional.empty();
+        this.outboxes = new LocalOutboxes<>(shared, machine, requester);
         this.end = system.getWhenTerminated().toCompletableFuture();
     }
 
@@ -321,7 +320,10 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
     @Override
     public Registration whileLeading(String name, LeaderTask task) {
         return LeaderTaskRunner.start(
-                shared.group() + "-" + name, task, shared.published(), delivery.slowCall());
+                shared.group() + "-" + name,
+                task,
+                shared.published(),
+                shared.groupSettings().slowCall());
     }
 
     @Override

@@ -15,7 +15,6 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
-import io.ringfence.internal.delivery.DeliverySettings;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.delivery.OutboxDelivery;
 import io.ringfence.outbox.Outbox;
@@ -50,17 +49,11 @@ final class LocalOutboxes<C, R> {
     private final GroupContext shared;
     private final StateMachine<?, C, R> machine;
     private final Requester<C, R> requester;
-    private final DeliverySettings settings;
 
-    LocalOutboxes(
-            GroupContext shared,
-            StateMachine<?, C, R> machine,
-            Requester<C, R> requester,
-            DeliverySettings settings) {
+    LocalOutboxes(GroupContext shared, StateMachine<?, C, R> machine, Requester<C, R> requester) {
         this.shared = shared;
         this.machine = machine;
         this.requester = requester;
-        this.settings = settings;
     }
 
     <E> Registration deliver(EventSourced<?, C, E, R> definition, Outbox<E, C> outbox) {
@@ -71,9 +64,9 @@ final class LocalOutboxes<C, R> {
         Registration running =
                 LeaderTaskRunner.start(
                         shared.group() + "-outbox-" + outbox.name(),
-                        new OutboxDelivery<>(shared, sourced, outbox, requester, settings),
+                        new OutboxDelivery<>(shared, sourced, outbox, requester),
                         shared.published(),
-                        settings.slowCall());
+                        shared.groupSettings().slowCall());
         AtomicBoolean closed = new AtomicBoolean();
         return () -> {
             if (closed.getAndSet(true)) return;

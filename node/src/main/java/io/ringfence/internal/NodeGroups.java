@@ -24,6 +24,8 @@ import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.GroupValidator;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.SettingsTree.SizeSetting;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
@@ -44,7 +46,6 @@ import io.ringfence.internal.membership.ProcessProbes;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.internal.membership.SoleOwnership;
 import io.ringfence.internal.memory.MemoryBudget;
-import io.ringfence.internal.memory.MemoryBudget.SizeSetting;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.metrics.FailoverGauges;
@@ -100,6 +101,7 @@ public final class NodeGroups {
     private static final Props DISPATCHER = DispatcherSelector.fromConfig("ringfence.dispatcher");
 
     private final ActorSystem<?> system;
+    private final SettingsTree tree;
     private final Settings settings;
     private final ReachabilityState reachability;
     private final Map<String, Started<?, ?>> started = new HashMap<>();
@@ -114,14 +116,15 @@ public final class NodeGroups {
 
     private record Started<C, R>(Group<?, C, R> group, LocalGroupHandle<C, R> handle) {}
 
-    public NodeGroups(ActorSystem<?> system, Settings settings) {
+    public NodeGroups(ActorSystem<?> system) {
         this.system = system;
-        this.settings = settings;
+        this.tree = SettingsTree.of(system);
+        this.settings = tree.view();
         this.reachability = ReachabilityState.of(system);
         ForcedDisconnect.prepare(system);
         ProcessProbes.start(Adapter.toClassic(system));
         this.hosted = new HostedGroups(system);
-        this.budget = MemoryBudget.of(system.settings().config(), hosted::count);
+        this.budget = new MemoryBudget(tree.budgetBytes(), hosted::count);
         Backlogs.of(system).limit(budget.bytes(MemoryBudget.Buffer.BACKLOG));
         this.data = new DataOwnership(system);
         this.chunkStores = ChunkStores.of(system.settings().config());
@@ -187,10 +190,9 @@ public final class NodeGroups {
 
     /** Akka would drop the messages that carry a larger shape. */
     private GroupTypes types(Group<?, ?, ?> group) {
-        Config config = system.settings().config();
-        GroupTypes types = GroupTypes.of(group.machine(), GroupTypes.isManual(config));
+        GroupTypes types = GroupTypes.of(group.machine(), tree.manual());
         long needed = (long) types.program(false).shape().sizeBytes() + GuestConfig.ENVELOPE_BYTES;
-        if (needed <= config.getBytes(GuestConfig.FRAME)) return types;
+        if (needed <= tree.frameBytes()) return types;
         throw new IllegalArgumentException(
                 "the types of the group %s need %d bytes in a message: raise %s on every member"
                         .formatted(group.name(), needed, GuestConfig.FRAME));
@@ -337,7 +339,7 @@ public final class NodeGroups {
         MachineErrors errors = new MachineErrors(roster.group());
         return new GroupContext(
                 roster,
-                settings,
+                tree,
                 clock,
                 published,
                 metrics,
@@ -346,7 +348,6 @@ public final class NodeGroups {
                 new Traces(observations, roster.group()),
                 errors,
                 LeaderDecisions.of(machine, types, errors, published),
-                system.settings().config().getBoolean("ringfence.inspector"),
                 budget,
                 false,
                 peers);
@@ -356,7 +357,7 @@ public final class NodeGroups {
     private GroupEffects effects(
             MeterFactory meters, StateMachine<?, ?, ?> machine, LongSupplier timeMillis) {
         if (!(machine instanceof EventSourcedMachine<?, ?, ?, ?> m)) return GroupEffects.none();
-        SizeSetting outbox = SizeSetting.of(system.settings().config(), "ringfence.outbox.size");
+        SizeSetting outbox = tree.outboxSize().get();
         return new GroupEffects(meters, m.hasTimers(), timeMillis, () -> budget.effects(outbox));
     }
 
@@ -398,8 +399,7 @@ public final class NodeGroups {
     private <S, C, R> LocalGroupHandle<C, R> spawn(
             StateMachine<S, C, R> stateMachine, GroupContext shared, String actorName) {
         int replyBytesMax = settings.replyBytesMax();
-        SizeSetting kept =
-                SizeSetting.of(system.settings().config(), "ringfence.watches.kept-size");
+        SizeSetting kept = tree.groups().get().keptChanges();
         NodeHeap heap = NodeHeap.of(system);
         ChangeHistory<R> changes =
                 new ChangeHistory<>(

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -22,16 +23,32 @@ class CompletionTest {
             Path.of("src/main/resources/META-INF/spring-configuration-metadata.json");
 
     private final Config defaults = SpringSettings.defaults();
+    private final List<String> paths = SpringSettings.knownPaths(defaults);
+
+    /** A resolved substitution has the comment of the setting that it names, and not its own. */
+    private final Config unresolved = ConfigFactory.defaultReferenceUnresolved();
+
+    private final Config written =
+            SpringSettings.STARTER
+                    .withFallback(unresolved)
+                    .withFallback(unresolved.getConfig("ringfence.profiles.default"));
 
     @Test
     void everySettingHasItsDefaultAndItsComment() throws IOException {
         String made =
-                SpringSettings.knownPaths(defaults).stream()
+                paths.stream()
                         .map(this::property)
                         .collect(Collectors.joining(",\n", "{\"properties\": [\n", "\n]}\n"));
         if (System.getProperty("rewrite") != null) Files.writeString(FILE, made);
 
         assertThat(FILE).content().contains("The port for the other nodes.").isEqualTo(made);
+    }
+
+    @Test
+    void aSettingWithADeprecatedNameHasItsOwnComment() {
+        assertThat(property("ringfence.downing.interval")).contains("How often a voter's node");
+        assertThat(property("ringfence.downing.pause-grace")).contains("If a check is late");
+        assertThat(property("ringfence.downing.look")).contains("deprecated");
     }
 
     private String property(String path) {
@@ -44,23 +61,29 @@ class CompletionTest {
             String type = value.valueType() == ConfigValueType.BOOLEAN ? "Boolean" : "String";
             json.put("type", "java.lang." + type).put("defaultValue", defaults.getString(path));
         }
-        String own = comment(value);
+        String own = comment(origin(path));
         String section = path.substring(0, path.lastIndexOf('.'));
-        return json.put("description", own.isEmpty() ? comment(defaults.getValue(section)) : own)
+        return json.put(
+                        "description",
+                        own.isEmpty() ? comment(defaults.getValue(section).origin()) : own)
                 .toString();
     }
 
+    private ConfigOrigin origin(String path) {
+        int dot = path.lastIndexOf('.');
+        return written.getObject(path.substring(0, dot)).get(path.substring(dot + 1)).origin();
+    }
+
     /** Settings on consecutive lines share a comment. */
-    private String comment(ConfigValue value) {
-        List<String> own = value.origin().comments();
+    private String comment(ConfigOrigin origin) {
+        List<String> own = origin.comments();
         if (!own.isEmpty()) return own.stream().map(String::strip).collect(Collectors.joining(" "));
-        return defaults.entrySet().stream()
-                .map(Map.Entry::getValue)
+        return paths.stream()
+                .map(this::origin)
                 .filter(
                         other ->
-                                Objects.equals(other.origin().url(), value.origin().url())
-                                        && other.origin().lineNumber()
-                                                == value.origin().lineNumber() - 1)
+                                Objects.equals(other.url(), origin.url())
+                                        && other.lineNumber() == origin.lineNumber() - 1)
                 .findFirst()
                 .map(this::comment)
                 .orElse("");

@@ -5,9 +5,6 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
 import io.ringfence.Settings;
 import io.ringfence.api.internal.MajorityLease;
-import io.ringfence.internal.memory.HeapMarks;
-import io.ringfence.internal.memory.MemoryBudget;
-import io.ringfence.internal.memory.SkippedSnapshots;
 import io.ringfence.persistence.ChunkStores;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.Follower;
@@ -22,10 +19,12 @@ public final class ConfigValidator {
     private static final int LEASE_TICKS = 10;
 
     private final Config config;
+    private final Settings settings;
     private final List<String> problems = new ArrayList<>();
 
     private ConfigValidator(Config config) {
         this.config = config;
+        this.settings = SettingsTree.of(config).view(); // Throws for an invalid value.
     }
 
     /** Returns one message for each problem in an actor system's configuration, with the remedy. */
@@ -38,9 +37,6 @@ public final class ConfigValidator {
         configValidator.frame();
         configValidator.chunkStore();
         configValidator.activation();
-        SkippedSnapshots.isOn(config); // Throws for an invalid value.
-        HeapMarks.of(config, Runtime.getRuntime().maxMemory()); // So does this.
-        MemoryBudget.of(config, () -> 1); // So does this.
         return List.copyOf(configValidator.problems);
     }
 
@@ -108,7 +104,6 @@ public final class ConfigValidator {
     }
 
     private void leader() {
-        Settings settings = Settings.of(config);
         long tick = settings.tick().toMillis();
         long heartbeat = settings.leader().heartbeatMillis();
         rejectIf(
@@ -125,7 +120,6 @@ public final class ConfigValidator {
 
     /** Artery silently drops a message that is too large. */
     private void frame() {
-        Settings settings = Settings.of(config);
         fits("ringfence.leader.batch-size", settings.leader().batchBytesMax());
         fits("ringfence.leader.command-size", settings.leader().commandBytesMax());
         fits("ringfence.reply-size", settings.replyBytesMax());

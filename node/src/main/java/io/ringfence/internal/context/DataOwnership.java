@@ -5,7 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import io.ringfence.OwnershipLost;
 import io.ringfence.OwnershipSetup;
-import io.ringfence.internal.config.GuestConfig;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.ReplicaTaken;
 import java.time.Duration;
@@ -69,14 +69,9 @@ public final class DataOwnership {
         CompletableFuture<Held> next = new CompletableFuture<>();
         current = next;
         held.lost().complete(cause);
-        long giveUpNanos = System.nanoTime() + lockWait().toNanos();
+        long giveUpNanos = System.nanoTime() + SettingsTree.of(system).lockWait().get().toNanos();
         if (host.isPresent()) blocking.execute(() -> reacquire(next, host.get(), giveUpNanos));
         else CoordinatedShutdown.get(system).runAll(new OwnershipLost(cause));
-    }
-
-    /** The database session of a killed process lingers for a while. */
-    private Duration lockWait() {
-        return system.settings().config().getDuration("ringfence.session-lock.wait");
     }
 
     private boolean isShuttingDown() {
@@ -114,8 +109,7 @@ public final class DataOwnership {
 
     /** After the shutdown, the next start runs into the same conflict and reports it. */
     private void giveUp(CompletableFuture<Held> next, ReplicaTaken taken) {
-        boolean guest = GuestConfig.isGuest(system.settings().config());
-        if (guest) next.completeExceptionally(taken);
+        if (SettingsTree.of(system).guest()) next.completeExceptionally(taken);
         else CoordinatedShutdown.get(system).runAll(new OwnershipLost(taken.getMessage()));
     }
 }

@@ -1,8 +1,8 @@
 package io.ringfence.internal.context;
 
-import com.typesafe.config.Config;
 import io.ringfence.Failover;
 import io.ringfence.Settings;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.memory.SkippedSnapshots;
 import io.ringfence.internal.metrics.GroupMetrics;
@@ -21,14 +21,13 @@ import java.util.function.Supplier;
  * What the actors of one group on one node share.
  *
  * @param errors where the leader and the replica log the errors of the state machine
- * @param inspected whether the inspector is on, so that decisions record their commands' types
  * @param warmup whether the group exists only in memory, to warm up the JVM. It has no nodes, and
  *     its leader does not log
  * @param placed for a partition, the replicas that the placement table names now
  */
 public record GroupContext(
         Roster roster,
-        Settings settings,
+        SettingsTree tree,
         GroupClock clock,
         PublishedState published,
         GroupMetrics metrics,
@@ -37,15 +36,14 @@ public record GroupContext(
         Traces traces,
         MachineErrors errors,
         LeaderDecisions decisions,
-        boolean inspected,
         MemoryBudget budget,
         boolean warmup,
         Optional<Supplier<Set<ReplicaId>>> placed) {
     /** A warm-up group, whose only voter is named like this node's replica. */
-    public static GroupContext forWarmup(Settings settings) {
+    public static GroupContext forWarmup(SettingsTree tree) {
         return new GroupContext(
-                Roster.of("warm-up", settings.replica().name()),
-                settings,
+                Roster.of("warm-up", tree.view().replica().name()),
+                tree,
                 GroupClock.system(),
                 new PublishedState(),
                 GroupMetrics.none(),
@@ -54,14 +52,21 @@ public record GroupContext(
                 Traces.NONE,
                 new MachineErrors(""),
                 LeaderDecisions.none(),
-                false,
-                MemoryBudget.standard(),
+                new MemoryBudget(tree.budgetBytes(), () -> 1),
                 true,
                 Optional.empty());
     }
 
+    public Settings settings() {
+        return tree.view();
+    }
+
+    public SettingsTree.Groups groupSettings() {
+        return tree.groups().get();
+    }
+
     public ReplicaId replica() {
-        return settings.replica();
+        return settings().replica();
     }
 
     /** The members of the group, as far as this node knows them. */
@@ -77,17 +82,17 @@ public record GroupContext(
         return roster.group();
     }
 
-    public LeaderRules leaderRules(Config config) {
+    public LeaderRules leaderRules() {
         return LeaderRules.of(
-                settings.snapshots(),
-                SkippedSnapshots.of(config).atMost(),
-                settings.times(),
+                settings().snapshots(),
+                SkippedSnapshots.of(tree).atMost(),
+                settings().times(),
                 decisions.fixedState());
     }
 
     /** Records a response of the local replica: see {@link Candidates#after}. */
     public void recordResponse(Response response, boolean sent) {
-        long timeoutMillis = settings.leader().electionTimeoutMillis();
+        long timeoutMillis = settings().leader().electionTimeoutMillis();
         published.candidates(
                 published.candidates().after(response, sent, clock.nowMillis(), timeoutMillis));
     }

@@ -1,6 +1,5 @@
 package io.ringfence.internal.context;
 
-import com.typesafe.config.Config;
 import io.ringfence.api.Codec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
@@ -23,8 +22,6 @@ import java.util.function.Supplier;
 
 /** The release that this node runs, and the shape in its replica's log (ADR 0072). Thread-safe. */
 public final class GroupTypes {
-    private static final String ACTIVATION = "ringfence.activation";
-
     private record Stored(TypeShape shape, TypeGate gate) {}
 
     private final Program program;
@@ -89,10 +86,6 @@ public final class GroupTypes {
 
     public GroupTypes forPartition(Supplier<GroupRelease> activated) {
         return new GroupTypes(program, release, release, Optional.of(activated));
-    }
-
-    public static boolean isManual(Config config) {
-        return config.getString(ACTIVATION).equals("manual");
     }
 
     /** The state machine version of this release. */

@@ -2,7 +2,7 @@ package io.ringfence.internal.context;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
-import io.ringfence.internal.config.GuestConfig;
+import io.ringfence.internal.config.SettingsTree;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class HostedGroups {
     private final ActorSystem<?> system;
-    private final boolean guest;
     private final Set<String> started = new HashSet<>();
     private final Set<String> ended = new HashSet<>();
     private final AtomicInteger partitions = new AtomicInteger();
@@ -23,7 +22,6 @@ public final class HostedGroups {
     public HostedGroups(ActorSystem<?> system) {
         this.system = system;
         this.count = HostSetup.of(system).map(HostSetup::groups).orElse(1);
-        this.guest = GuestConfig.isGuest(system.settings().config());
     }
 
     public synchronized void started(String group) {
@@ -53,7 +51,7 @@ public final class HostedGroups {
      */
     public synchronized boolean ended(String group, CoordinatedShutdown.Reason reason) {
         ended.add(group);
-        if (guest || ended.size() < count) return true;
+        if (SettingsTree.of(system).guest() || ended.size() < count) return true;
         CoordinatedShutdown.get(system).run(reason);
         return false;
     }

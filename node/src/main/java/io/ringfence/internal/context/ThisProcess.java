@@ -1,9 +1,9 @@
 package io.ringfence.internal.context;
 
 import akka.actor.typed.ActorSystem;
-import com.typesafe.config.Config;
 import io.ringfence.HeapStatus;
 import io.ringfence.ProcessStatus;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.message.HeapReading;
 import java.io.File;
@@ -11,32 +11,23 @@ import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * This node's process, for the status pages of all nodes.
- *
- * @param directory selects the disk whose usage is shown
- * @param page the URL of this node's status page
- */
-public record ThisProcess(Optional<String> directory, Optional<String> page, NodeHeap heap) {
+/** This node's process, for the status pages of all nodes. */
+public record ThisProcess(SettingsTree.Groups settings, NodeHeap heap) {
     private static final String VERSION =
             Optional.ofNullable(ThisProcess.class.getPackage().getImplementationVersion())
                     .orElse("");
 
     public static ThisProcess of(ActorSystem<?> system) {
-        Config config = system.settings().config();
-        return new ThisProcess(
-                nonEmpty(config, "ringfence.status.directory"),
-                nonEmpty(config, "ringfence.status.page"),
-                NodeHeap.of(system));
+        return new ThisProcess(SettingsTree.of(system).groups().get(), NodeHeap.of(system));
     }
 
-    private static Optional<String> nonEmpty(Config config, String path) {
-        return Optional.of(config.getString(path)).filter(Predicate.not(String::isEmpty));
+    private static Optional<String> nonEmpty(String text) {
+        return Optional.of(text).filter(Predicate.not(String::isEmpty));
     }
 
     public ProcessStatus status() {
         Runtime runtime = Runtime.getRuntime();
-        Optional<File> disk = directory.map(File::new);
+        Optional<File> disk = nonEmpty(settings.statusDirectory()).map(File::new);
         HeapReading now = heap.reading();
         return new ProcessStatus(
                 VERSION,
@@ -45,7 +36,7 @@ public record ThisProcess(Optional<String> directory, Optional<String> page, Nod
                 runtime.maxMemory(),
                 disk.map(File::getUsableSpace).orElse(0L),
                 disk.map(File::getTotalSpace).orElse(0L),
-                page,
+                nonEmpty(settings.statusPage()),
                 Optional.of(
                         new HeapStatus(
                                 now.level().number(),

@@ -3,6 +3,7 @@ package io.ringfence.internal.delivery;
 import io.ringfence.LeaderTask.Leadership;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.Deliveries.Delivery;
 import io.ringfence.internal.memory.MemoryBudget;
@@ -61,19 +62,13 @@ final class ConcurrentDelivery<E, C> {
     private long loggedNanos = -LOG_EVERY_NANOS;
 
     @SuppressWarnings("ThreadLocalUsage") // its threads belong to this instance
-    ConcurrentDelivery(
-            HandlerCodec<E, C> codec,
-            Outbox.Each<E, C> outbox,
-            DeliveryRun run,
-            DeliverySettings settings) {
+    ConcurrentDelivery(HandlerCodec<E, C> codec, Outbox.Each<E, C> outbox, DeliveryRun run) {
         this.codec = codec;
         this.outbox = outbox;
         this.policy = outbox.handler().policy().orElseThrow();
         this.run = run;
         this.effects = codec.shared().effects();
-        this.calls =
-                ThreadLocal.withInitial(
-                        () -> new HandlerCalls(group(), outbox.name(), effects, settings));
+        this.calls = ThreadLocal.withInitial(() -> new HandlerCalls(codec.shared(), outbox.name()));
         int threads = policy.concurrency();
         this.callers =
                 new ThreadPoolExecutor(
@@ -254,7 +249,7 @@ final class ConcurrentDelivery<E, C> {
             text +=
                     (". No call starts while the waiting results take " + deliveries.heldBytes())
                             + (" bytes: the limit is " + heldBytesMax() + " bytes (")
-                            + (MemoryBudget.SETTING + ")");
+                            + (SettingsTree.BUDGET + ")");
         }
         effects.failed(outbox.name(), Math.max(1, delivery.failures), text);
     }

@@ -1,6 +1,8 @@
 package io.ringfence.internal.delivery;
 
 import io.ringfence.fence.internal.OpenConnections;
+import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import java.time.Duration;
 import java.util.Set;
@@ -34,7 +36,7 @@ final class HandlerCalls {
     private final String group;
     private final String outbox;
     private final GroupEffects effects;
-    private final DeliverySettings settings;
+    private final SettingsTree.Groups settings;
     private ExecutorService thread;
     private OpenConnections connections;
 
@@ -46,11 +48,11 @@ final class HandlerCalls {
     /** The call was abandoned because it is no longer wanted. */
     static final class Unwanted extends Exception {}
 
-    HandlerCalls(String group, String outbox, GroupEffects effects, DeliverySettings settings) {
-        this.group = group;
+    HandlerCalls(GroupContext shared, String outbox) {
+        this.group = shared.group();
         this.outbox = outbox;
-        this.effects = effects;
-        this.settings = settings;
+        this.effects = shared.effects();
+        this.settings = shared.groupSettings();
     }
 
     /**

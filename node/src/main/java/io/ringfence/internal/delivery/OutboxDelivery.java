@@ -47,7 +47,6 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
     private final GroupContext shared;
     private final GroupEffects effects;
     private final HandlerCodec<E, C> codec;
-    private final DeliverySettings settings;
     private final Outbox<E, C> outbox;
     private final Requester<C, ?> requester;
     private final HandlerCalls calls;
@@ -67,16 +66,14 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
             GroupContext shared,
             EventSourcedMachine<?, C, E, ?> machine,
             Outbox<E, C> outbox,
-            Requester<C, ?> requester,
-            DeliverySettings settings) {
+            Requester<C, ?> requester) {
         this.shared = shared;
         this.effects = shared.effects();
         this.codec = new HandlerCodec<>(shared, machine);
-        this.settings = settings;
         this.outbox = outbox;
         this.requester = requester;
-        this.calls = new HandlerCalls(shared.group(), outbox.name(), effects, settings);
-        Duration timeout = settings.statementTimeout();
+        this.calls = new HandlerCalls(shared, outbox.name());
+        Duration timeout = shared.groupSettings().statementTimeout();
         this.positioned =
                 positionedTarget(outbox)
                         .map(
@@ -163,7 +160,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                 && each.handler().policy().isPresent()
                 && isTracking()) {
             calls.close();
-            new ConcurrentDelivery<>(codec, each, run, settings).run(leadership);
+            new ConcurrentDelivery<>(codec, each, run).run(leadership);
             return;
         }
         List<OutboxEvent> batch = batch(pending.outbox(outbox.name()).after(acknowledged));

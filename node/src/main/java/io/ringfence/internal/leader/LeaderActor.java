@@ -138,7 +138,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         super(context);
         context.setLoggerName(LeaderActor.class);
         this.shared = shared;
-        this.rules = shared.leaderRules(context.getSystem().settings().config());
+        this.rules = shared.leaderRules();
         this.localReplica = siblings.replica();
         this.group = siblings.group();
         this.manager = siblings.manager();

@@ -17,11 +17,8 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
-import com.typesafe.config.Config;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.DeathWatch;
-import io.ringfence.internal.config.ElectionTimes;
-import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.membership.GroupNodes;
@@ -106,13 +103,12 @@ public final class LeaderManagerActor extends AbstractBehavior<LeaderManagerMess
         this.group = group;
         this.timers = timers;
         this.remoteLeaders = DeathWatch.of(context, RemoteLeaderStopped::new);
-        Config config = context.getSystem().settings().config();
         this.rules =
                 new ManagerRules(
                         shared.replica(),
-                        ElectionTimes.of(config),
+                        shared.tree().election().get(),
                         shared.settings().tick().toMillis(),
-                        Rosters.isReader(config));
+                        shared.tree().reader());
         this.transfers = new Transfers(shared, context.getSystem());
         context.getSelf().tell(new Check());
     }

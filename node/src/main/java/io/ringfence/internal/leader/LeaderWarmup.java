@@ -10,9 +10,9 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import io.ringfence.Settings;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -47,15 +47,15 @@ public final class LeaderWarmup extends AbstractBehavior<Object> {
         boolean alone = group.members().voters().equals(Set.of(group.replica()));
         if (alone || STARTED.getAndSet(true)) return;
         parent.spawnAnonymous(
-                create(group.settings(), parent.getSystem().ignoreRef()),
+                create(group.tree(), parent.getSystem().ignoreRef()),
                 DispatcherSelector.blocking());
     }
 
     /** Sends the outcomes of the warm-up commands to {@code outcomes}. */
-    static Behavior<Object> create(Settings settings, ActorRef<RouterMessage> outcomes) {
+    static Behavior<Object> create(SettingsTree settings, ActorRef<RouterMessage> outcomes) {
         return Behaviors.setup(
                 context -> {
-                    RulesWarmup.run(settings.leader());
+                    RulesWarmup.run(settings.view().leader());
                     return new LeaderWarmup(context, GroupContext.forWarmup(settings), outcomes);
                 });
     }

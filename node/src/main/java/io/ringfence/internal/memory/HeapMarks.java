@@ -1,37 +1,17 @@
 package io.ringfence.internal.memory;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import io.ringfence.protocol.message.HeapLevel;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The sizes of the live heap at which a node changes its level. All follow from the full mark.
  *
  * @param fullBytes 0 if the marks are off
  */
-public record HeapMarks(long maxBytes, long fullBytes) {
-    private static final String SETTING = "ringfence.heap.full";
-    private static final Pattern PERCENT = Pattern.compile("([0-9]{2}) ?%");
-    private static final int PERCENT_MAX = 90;
-    private static final int PERCENT_MIN = 10;
+record HeapMarks(long maxBytes, long fullBytes) {
     private static final int SPARE_DIVISOR = 12;
 
-    /** Throws {@link ConfigException} if the setting is invalid. */
-    public static HeapMarks of(Config config, long maxBytes) {
-        String value = config.getString(SETTING).strip();
-        if (value.equals("off") || value.equals("false")) return new HeapMarks(maxBytes, 0);
-        Matcher matcher = PERCENT.matcher(value);
-        int percent = matcher.matches() ? Integer.parseInt(matcher.group(1)) : 0;
-        if (percent < PERCENT_MIN || percent > PERCENT_MAX) {
-            throw new ConfigException.BadValue(
-                    config.getValue(SETTING).origin(),
-                    SETTING,
-                    "must be off, or a share of the heap from %d%% to %d%%, such as 70%%"
-                            .formatted(PERCENT_MIN, PERCENT_MAX));
-        }
-        return new HeapMarks(maxBytes, maxBytes / 100 * percent);
+    static HeapMarks ofPercent(int fullPercent, long maxBytes) {
+        return new HeapMarks(maxBytes, maxBytes / 100 * fullPercent);
     }
 
     boolean isOn() {

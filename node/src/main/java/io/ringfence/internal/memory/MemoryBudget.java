@@ -1,9 +1,7 @@
 package io.ringfence.internal.memory;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.internal.client.Backlogs;
+import io.ringfence.internal.config.SettingsTree.SizeSetting;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.util.function.IntSupplier;
@@ -14,8 +12,6 @@ import java.util.function.IntSupplier;
  * without locks or allocation.
  */
 public final class MemoryBudget {
-    public static final String SETTING = "ringfence.heap.budget";
-
     private static final int STANDARD_PERCENT = 20;
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
@@ -66,32 +62,6 @@ public final class MemoryBudget {
     public MemoryBudget(long totalBytes, IntSupplier groups) {
         this.totalBytes = totalBytes;
         this.groups = groups;
-    }
-
-    /** Throws {@link ConfigException} if the setting is invalid. */
-    public static MemoryBudget of(Config config, IntSupplier groups) {
-        return new MemoryBudget(totalBytes(config, Runtime.getRuntime().maxMemory()), groups);
-    }
-
-    /** The default budget of a node with one group. */
-    public static MemoryBudget standard() {
-        return new MemoryBudget(Runtime.getRuntime().maxMemory() / 100 * STANDARD_PERCENT, () -> 1);
-    }
-
-    static long totalBytes(Config config, long heapBytes) {
-        String value = config.getString(SETTING).strip();
-        long bytes =
-                value.matches("\\d{1,3} *%")
-                        ? heapBytes / 100 * Integer.parseInt(value.replace("%", "").strip())
-                        : config.getBytes(SETTING);
-        // A plain number is probably a percentage without its sign.
-        if (bytes <= 100 || bytes > heapBytes) {
-            throw new ConfigException.BadValue(
-                    config.getValue(SETTING).origin(),
-                    SETTING,
-                    "must be a part of the heap, such as 100 MiB or 20%");
-        }
-        return bytes;
     }
 
     /** The budget of the whole node. */
@@ -172,18 +142,5 @@ public final class MemoryBudget {
     /** The limit for a replica's inbox. A healthy leader sends a whole window without waiting. */
     public long inboxBytes(LeaderSettings leader) {
         return Math.max(bytes(Buffer.INBOX), (long) leader.windowMax() * leader.batchBytesMax());
-    }
-
-    /**
-     * The setting for one buffer's size. At or below its default, it is only an upper limit.
-     *
-     * @param raised whether the operator asked for more than the default, and so gets it
-     */
-    public record SizeSetting(long bytes, boolean raised) {
-        public static SizeSetting of(Config config, String path) {
-            long bytes = config.getBytes(path);
-            Config defaults = ConfigFactory.defaultReference(MemoryBudget.class.getClassLoader());
-            return new SizeSetting(bytes, bytes > defaults.getBytes(path));
-        }
     }
 }

@@ -3,9 +3,9 @@ package io.ringfence.internal.memory;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.javadsl.Adapter;
-import com.typesafe.config.Config;
 import io.ringfence.api.internal.DaemonThreads;
 import io.ringfence.api.internal.FactoryId;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
@@ -44,8 +44,8 @@ public final class NodeHeap implements Extension {
     private boolean collecting;
     private boolean stopped;
 
-    NodeHeap(Config config) {
-        this.marks = HeapMarks.of(config, heap.maxBytes());
+    NodeHeap(int fullPercent) {
+        this.marks = HeapMarks.ofPercent(fullPercent, heap.maxBytes());
         this.measure = new HeapMeasure(marks);
         this.reading = measure.reading();
         thread.setKeepAliveTime(THREAD_IDLE_SECONDS, TimeUnit.SECONDS);
@@ -206,7 +206,7 @@ public final class NodeHeap implements Extension {
     }
 
     private static NodeHeap startOn(ActorSystem<?> system) {
-        NodeHeap heap = new NodeHeap(system.settings().config());
+        NodeHeap heap = new NodeHeap(SettingsTree.of(system).heapFullPercent());
         Adapter.toClassic(system).registerOnTermination(heap::stop);
         heap.start();
         return heap;

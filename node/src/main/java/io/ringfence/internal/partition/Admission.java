@@ -1,7 +1,7 @@
 package io.ringfence.internal.partition;
 
 import io.ringfence.api.Outcome;
-import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.message.GroupActorMessage;
@@ -34,16 +34,18 @@ final class Admission {
 
     Admission(PartitionHost<?, ?> host, TableClient table, RequestsInFlight inFlight) {
         Optional<RestoreMark> mark = RestoreMark.read(host.directory(), host.group());
-        boolean checksKeys = host.config().getBoolean("ringfence.check-keys");
+        SettingsTree settings = host.table().shared().tree();
         this.host = host;
         this.table = table;
         this.inFlight = inFlight;
-        this.zone = host.config().getString("ringfence.zone");
+        this.zone = settings.zone().get();
         this.layout =
                 new Layout(
                         host.count(),
                         host.voters(),
-                        checksKeys ? KeySamples.of(host.machine()) : new TreeMap<>(),
+                        settings.checksKeys().get()
+                                ? KeySamples.of(host.machine())
+                                : new TreeMap<>(),
                         mark.map(RestoreMark::backup).orElse(""));
         this.unfit =
                 mark.isPresent()
@@ -87,7 +89,7 @@ final class Admission {
     /** A node gets replicas once an operator has added it to the table's group. */
     private boolean isHost() {
         GroupContext shared = table.replica().shared();
-        return !Rosters.isReader(host.config())
+        return !shared.tree().reader()
                 && shared.members()
                         .latest()
                         .filter(members -> members.all().contains(shared.replica()))

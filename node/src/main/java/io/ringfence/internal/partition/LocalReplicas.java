@@ -91,7 +91,7 @@ final class LocalReplicas<C, R> {
         this.gate = gate;
         this.view = view;
         this.inFlight = inFlight;
-        this.rows = new ReplicaRows(Journal.database(host.config()));
+        this.rows = new ReplicaRows(Journal.database(host.system().settings().config()));
         this.held = new Held[host.count()];
         Arrays.fill(held, Held.NOTHING);
         this.forwarders =

@@ -1,7 +1,6 @@
 package io.ringfence.internal.partition;
 
 import akka.actor.typed.ActorSystem;
-import com.typesafe.config.Config;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.internal.metrics.MeterFactory;
@@ -37,10 +36,6 @@ public record PartitionHost<C, R>(
     /** The id of this node's replicas. */
     String here() {
         return table.shared().replica().name();
-    }
-
-    Config config() {
-        return system.settings().config();
     }
 
     String nameOf(int partition) {

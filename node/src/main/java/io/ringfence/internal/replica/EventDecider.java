@@ -81,7 +81,7 @@ record EventDecider<S, C>(
             return EncodedDecision.refused(ExceptionText.unreadable(e), state);
         }
         EncodedDecision<S> decision = decide(inFormat, state, decoded, command, version);
-        boolean named = shared.inspected() && decoded != null;
+        boolean named = shared.groupSettings().inspector() && decoded != null;
         return named ? decision.withCommandType(ValueText.typeOf(decoded)) : decision;
     }
 

@@ -1,6 +1,5 @@
 package io.ringfence.internal.replica;
 
-import com.typesafe.config.Config;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.memory.LogBudget;
 import io.ringfence.internal.memory.NodeHeap;
@@ -30,11 +29,11 @@ final class LogKeeper {
     /** Whether a snapshot was taken since the node began to give memory back. */
     private boolean gaveBack;
 
-    LogKeeper(GroupContext shared, NodeHeap heap, Config config) {
+    LogKeeper(GroupContext shared, NodeHeap heap) {
         this.shared = shared;
         this.heap = heap;
         this.budget = new LogBudget(shared.budget());
-        this.skipped = SkippedSnapshots.of(config);
+        this.skipped = SkippedSnapshots.of(shared.tree());
     }
 
     /** The volatile state with the present limit, and the snapshots that may be skipped. */

@@ -131,7 +131,7 @@ public final class Machine<S, C, R> {
     }
 
     private void publishState(EntryId at, S now) {
-        if (shared.inspected()) shared.published().state(at, now);
+        if (shared.groupSettings().inspector()) shared.published().state(at, now);
     }
 
     /** The content of a snapshot. */

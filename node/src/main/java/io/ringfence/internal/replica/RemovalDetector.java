@@ -4,7 +4,6 @@ import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientRequest;
 import io.ringfence.api.internal.wire.Operation;
-import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.MembersFormat;
@@ -31,7 +30,6 @@ final class RemovalDetector {
 
     private final GroupContext shared;
     private final ActorRef<RouterMessage> router;
-    private final boolean reader;
 
     /** Whether the replica has been a member, so that not being one means it was removed. */
     private volatile boolean wasMember;
@@ -40,16 +38,10 @@ final class RemovalDetector {
     private volatile boolean loggedWaiting;
     private long quietSinceMillis;
 
-    /**
-     * @param mayJoin whether the replica waits to be added as a member, see {@link Rosters#mayJoin}
-     * @param reader see {@link Rosters#isReader}
-     */
-    RemovalDetector(
-            GroupContext shared, ActorRef<RouterMessage> router, boolean mayJoin, boolean reader) {
+    RemovalDetector(GroupContext shared, ActorRef<RouterMessage> router) {
         this.shared = shared;
         this.router = router;
-        this.reader = reader;
-        this.wasMember = !mayJoin;
+        this.wasMember = !shared.tree().mayJoin();
         this.quietSinceMillis = shared.clock().nowMillis();
     }
 
@@ -79,7 +71,7 @@ final class RemovalDetector {
 
     /** According to the replica's own log, which may be stale. */
     private boolean votesAsReader() {
-        return reader
+        return shared.tree().reader()
                 && shared.members()
                         .latest()
                         .filter(members -> members.voters().containsKey(shared.replica()))
@@ -96,7 +88,7 @@ final class RemovalDetector {
     private void onMembers(Outcome<Payload> outcome) {
         if (!(outcome instanceof Outcome.Done<Payload> done)) return;
         Members members = MembersFormat.members(done);
-        if (reader && members.voters().containsKey(shared.replica())) {
+        if (shared.tree().reader() && members.voters().containsKey(shared.replica())) {
             stopReason =
                     Optional.of(new GroupActorMessage.ReadOnlyReplicaIsVoter(readerVotesReason()));
             return;

@@ -17,10 +17,8 @@ import akka.persistence.typed.javadsl.EffectBuilder;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
-import com.typesafe.config.Config;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.client.Actors;
-import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PermanentFailure;
 import io.ringfence.internal.context.PublishedState;
@@ -157,21 +155,18 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         chunks::stop);
         this.snapshots = new Snapshots(context, shared, chunks, applier, stateMachine);
         this.reports = new OperatorReports(shared, context.getLog());
-        Config config = context.getSystem().settings().config();
-        boolean reader = Rosters.isReader(config);
-        this.removalDetector =
-                new RemovalDetector(shared, siblings.router(), Rosters.mayJoin(config), reader);
-        this.retention = storage.retention(config, NodeHeap.of(context.getSystem()));
+        this.removalDetector = new RemovalDetector(shared, siblings.router());
         NodeHeap nodeHeap = NodeHeap.of(context.getSystem());
+        this.retention = storage.retention(context.getSystem().settings().config(), nodeHeap);
         this.heap = new HeapReports(nodeHeap);
-        this.logKeeper = new LogKeeper(shared, nodeHeap, config);
-        this.rules = rules(shared, reader);
+        this.logKeeper = new LogKeeper(shared, nodeHeap);
+        this.rules = rules(shared);
     }
 
-    private static ReplicaRules rules(GroupContext shared, boolean reader) {
+    private static ReplicaRules rules(GroupContext shared) {
         Follower.Times times = shared.settings().times();
         SnapshotSettings snapshotSettings = shared.settings().snapshots();
-        Program program = shared.types().program(reader);
+        Program program = shared.types().program(shared.tree().reader());
         return ReplicaRules.of(shared.roster(), times, snapshotSettings, program);
     }
 

@@ -7,7 +7,7 @@ import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.internal.config.GuestConfig;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.membership.OtherCluster;
 import io.ringfence.internal.membership.OtherCluster.Response;
 import io.ringfence.internal.membership.ReachabilityState;
@@ -94,7 +94,7 @@ public final class IsolationMonitor {
     public Optional<String> reasonToLeave(long nowNanos) {
         Cluster cluster = Cluster.get(Adapter.toClassic(system));
         boolean abandoned = isAbandoned(cluster, nowNanos);
-        if (GuestConfig.isGuest(system.settings().config())) return Optional.empty();
+        if (SettingsTree.of(system).guest()) return Optional.empty();
         if (abandoned) return Optional.of("there is a larger cluster");
         Set<Address> seenBy = cluster.state().getSeenBy();
         return unknown.staysUnknown(cluster.selfMember(), reached(cluster), seenBy, nowNanos)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,26 @@ class ConfigValidatorTest {
                 .first()
                 .asString()
                 .contains(named);
+    }
+
+    /** A node without partitions, for example, starts whatever their settings are. */
+    @Test
+    void aWrongValueInABranchIsReportedOnlyWhenTheBranchIsUsed() {
+        Config config = with("ringfence { check-keys = maybe, outbox.slow-call = 0 s }");
+        assertThat(ConfigValidator.in(config)).isEmpty();
+        SettingsTree tree = SettingsTree.of(config);
+        assertThatThrownBy(tree.checksKeys()::get).hasMessageContaining("check-keys");
+        assertThatThrownBy(tree.groups()::get)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage("ringfence.outbox.slow-call is 0 ms, but must be at least 1 ms");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshots.skip", "heap.full", "heap.budget", "leader.window"})
+    void anUnreadableValueFailsTheCheck(String setting) {
+        assertThatThrownBy(() -> RingfenceConfig.check(with("ringfence." + setting + " = much")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(setting.substring(setting.indexOf('.') + 1));
     }
 
     /** A failover does not wait for the removal of the lost leader's node. */

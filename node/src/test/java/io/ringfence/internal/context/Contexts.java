@@ -3,15 +3,15 @@ package io.ringfence.internal.context;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
-import io.ringfence.Settings;
 import io.ringfence.api.StateMachine;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.protocol.Roster;
 import java.util.Optional;
 
-/** The contexts of groups that run without a node. Each has the default budget for itself. */
+/** The contexts of groups that run without a node. Each has the whole budget for itself. */
 public final class Contexts {
     private static final Config DEFAULTS =
             RingfenceConfig.load(ConfigFactory.parseString("ringfence.replica = r1"));
@@ -45,9 +45,10 @@ public final class Contexts {
             PublishedState published,
             GroupTypes types,
             LeaderDecisions decisions) {
+        SettingsTree tree = SettingsTree.of(config);
         return new GroupContext(
                 roster,
-                Settings.of(config),
+                tree,
                 clock,
                 published,
                 GroupMetrics.none(),
@@ -56,8 +57,7 @@ public final class Contexts {
                 Traces.NONE,
                 new MachineErrors("g"),
                 decisions,
-                false,
-                MemoryBudget.standard(),
+                new MemoryBudget(tree.budgetBytes(), () -> 1),
                 false,
                 Optional.empty());
     }

@@ -11,6 +11,7 @@ import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
 import io.ringfence.TestNode;
 import io.ringfence.api.Outcome;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.EntryId;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class LeaderWarmupTest {
         try {
             TestProbe<RouterMessage> outcomes = kit.createTestProbe();
             ActorRef<Object> warmup =
-                    kit.spawn(LeaderWarmup.create(Settings.of(config), outcomes.getRef()));
+                    kit.spawn(LeaderWarmup.create(SettingsTree.of(config), outcomes.getRef()));
             assertThat(
                             outcomes.expectMessageClass(
                                             RouterMessage.SettledAll.class, TestNode.TIMEOUT)

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.ringfence.TestJvm;
 import io.ringfence.internal.memory.Heap.Kind;
 import io.ringfence.protocol.message.HeapLevel;
@@ -124,7 +123,7 @@ class CollectorsTest {
     }
 
     private static NodeHeap started() {
-        NodeHeap heap = new NodeHeap(ConfigFactory.parseString("ringfence.heap.full = 70%"));
+        NodeHeap heap = new NodeHeap(70);
         heap.start();
         return heap;
     }

@@ -8,8 +8,11 @@ import static io.ringfence.protocol.message.HeapLevel.WARNING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.RingfenceConfig;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.protocol.message.HeapLevel;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -24,8 +27,11 @@ class HeapMeasureTest {
     private long now;
 
     private static HeapMarks marks(String setting, long megabytes) {
-        return HeapMarks.of(
-                ConfigFactory.parseMap(Map.of("ringfence.heap.full", setting)), megabytes * MB);
+        Config config =
+                RingfenceConfig.load(
+                        ConfigFactory.parseMap(
+                                Map.of("ringfence.replica", "r1", "ringfence.heap.full", setting)));
+        return HeapMarks.ofPercent(SettingsTree.of(config).heapFullPercent(), megabytes * MB);
     }
 
     private HeapLevel level() {

@@ -8,8 +8,9 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.Settings;
+import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.SettingsTree.SizeSetting;
 import io.ringfence.internal.memory.MemoryBudget.Buffer;
-import io.ringfence.internal.memory.MemoryBudget.SizeSetting;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,17 +41,18 @@ class MemoryBudgetTest {
 
     @Test
     void theBudgetIsAShareOfTheHeapOrASize() {
-        assertThat(MemoryBudget.totalBytes(DEFAULTS, 500 * MIB)).isEqualTo(100 * MIB);
-        assertThat(MemoryBudget.totalBytes(with("heap.budget = 7 MiB"), 500 * MIB))
+        assertThat(SettingsTree.budgetBytes(DEFAULTS, 500 * MIB)).isEqualTo(100 * MIB);
+        assertThat(SettingsTree.budgetBytes(with("heap.budget = 7 MiB"), 500 * MIB))
                 .isEqualTo(7 * MIB);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0%", "101%", "20", "1 GiB", "much"})
     void aBudgetThatIsNoPartOfTheHeapIsRefused(String value) {
-        assertThatThrownBy(() -> MemoryBudget.totalBytes(with("heap.budget = " + value), 500 * MIB))
+        assertThatThrownBy(
+                        () -> SettingsTree.budgetBytes(with("heap.budget = " + value), 500 * MIB))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining(MemoryBudget.SETTING);
+                .hasMessageContaining(SettingsTree.BUDGET);
     }
 
     @Test

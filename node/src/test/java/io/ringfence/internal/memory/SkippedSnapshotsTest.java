@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.RingfenceConfig;
+import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import org.junit.jupiter.api.Test;
@@ -16,9 +18,9 @@ class SkippedSnapshotsTest {
 
     private SkippedSnapshots skipped(String settings) {
         Config config =
-                ConfigFactory.parseString("ringfence.snapshots {" + settings + "}")
-                        .withFallback(ConfigFactory.defaultReference());
-        return new SkippedSnapshots(config, 512 * MIB);
+                ConfigFactory.parseString(
+                        "ringfence { replica = r1, snapshots {" + settings + "} }");
+        return SkippedSnapshots.of(SettingsTree.of(RingfenceConfig.load(config)), 512 * MIB);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.ConfigFactory;
+import io.ringfence.RingfenceConfig;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
@@ -28,7 +29,10 @@ import org.junit.jupiter.api.Test;
 
 class HeapReportsTest {
     private final ActorTestKit kit =
-            ActorTestKit.create(ConfigFactory.parseString("ringfence.heap.full = 70%"));
+            ActorTestKit.create(
+                    RingfenceConfig.load(
+                            ConfigFactory.parseString(
+                                    "ringfence.replica = r1, akka.actor.provider = local")));
     private final NodeHeap heap = NodeHeap.of(kit.system());
     private final HeapReports reports = new HeapReports(heap);
 

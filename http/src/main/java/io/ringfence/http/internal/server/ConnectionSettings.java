@@ -1,9 +1,10 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
+import io.ringfence.internal.config.SettingsTree;
+import io.ringfence.internal.config.SettingsTree.SizeSetting;
 import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.memory.MemoryBudget.Buffer;
-import io.ringfence.internal.memory.MemoryBudget.SizeSetting;
 import java.time.Duration;
 
 /**
@@ -33,7 +34,9 @@ public record ConnectionSettings(
                 Math.toIntExact(
                         http.getBytes(name(http, "max-uri-length", "parsing.max-uri-length"))),
                 http.getString(name(http, "server-header", "server-header")),
-                MemoryBudget.of(config, () -> 1)
+                new MemoryBudget(
+                                SettingsTree.budgetBytes(config, Runtime.getRuntime().maxMemory()),
+                                () -> 1)
                         .bytes(
                                 Buffer.HTTP,
                                 SizeSetting.of(config, "ringfence.http.client-memory")));
