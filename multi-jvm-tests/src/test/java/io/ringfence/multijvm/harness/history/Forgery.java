@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Ways to make a linearizable register history, with unique values, certainly invalid. */
 public enum Forgery {
@@ -69,7 +70,10 @@ public enum Forgery {
     public abstract Optional<List<Operation>> of(List<Operation> right);
 
     private static Optional<Operation> last(List<Operation> all, Predicate<Operation> wanted) {
-        return all.stream().filter(wanted).reduce((one, next) -> next);
+        return IntStream.iterate(all.size() - 1, i -> i >= 0, i -> i - 1)
+                .mapToObj(all::get)
+                .filter(wanted)
+                .findFirst();
     }
 
     private static List<Operation> replaced(List<Operation> all, Operation old, Operation now) {

@@ -6,8 +6,10 @@ import io.ringfence.multijvm.harness.history.Result.Refused;
 import io.ringfence.multijvm.harness.history.Result.Stored;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -28,9 +30,15 @@ final class Sightings {
     static Sightings in(List<Operation> operations) {
         Sightings all = new Sightings();
         operations.forEach(all::see);
-        all.read.values().forEach(all.valueless::removeAll);
+        Set<Long> acknowledged = new HashSet<>();
         for (Operation o : operations) {
-            if (o.result() instanceof Stored stored) all.acknowledge(stored.version());
+            if (o.result() instanceof Stored stored) acknowledged.add(stored.version());
+        }
+        all.made.addAll(acknowledged);
+        all.valueless.removeIf(acknowledged::contains);
+        for (TreeSet<Long> versions : all.read.values()) {
+            versions.forEach(all.valueless::remove);
+            versions.removeIf(acknowledged::contains);
         }
         return all;
     }
@@ -82,12 +90,6 @@ final class Sightings {
         if (version <= Guard.ABSENT) return;
         made.add(version);
         valueless.add(version);
-    }
-
-    private void acknowledge(long version) {
-        made.add(version);
-        valueless.remove(version);
-        read.values().forEach(versions -> versions.remove(version));
     }
 
     static Guard guard(Call call) {
