@@ -5,7 +5,6 @@ import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.coordination.lease.javadsl.LeaseProvider;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -241,13 +240,13 @@ class PublicStagesTest {
                         .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                         .flatMap(type -> type.getMethods().stream())
                         .filter(method -> method.getModifiers().contains(JavaModifier.PUBLIC))
-                        .filter(method -> isStage(method.getRawReturnType()))
                         .map(JavaMethod::reflect)
+                        .filter(method -> isStage(method.getReturnType()))
                         .sorted(Comparator.comparing(Method::toString));
     }
 
-    private static boolean isStage(JavaClass type) {
-        return type.isAssignableTo(CompletionStage.class) || type.isAssignableTo(Future.class);
+    private static boolean isStage(Class<?> type) {
+        return CompletionStage.class.isAssignableFrom(type) || Future.class.isAssignableFrom(type);
     }
 
     /** Last, because it leaves requests behind. A new type or parameter fails until it is added. */
