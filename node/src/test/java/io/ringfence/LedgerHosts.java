@@ -49,10 +49,7 @@ public final class LedgerHosts implements AutoCloseable {
             UnaryOperator<ReplicaSetup<Command, Totals>> more)
             throws InterruptedException {
         int port = ports.computeIfAbsent(node, any -> TestPorts.free());
-        Config over =
-                ConfigFactory.parseString(settings)
-                        .withFallback(TestSettings.QUICK_CLUSTER)
-                        .withFallback(TestSettings.REPLICA);
+        Config over = ConfigFactory.parseString(settings).withFallback(TestSettings.PARTITIONS);
         ReplicaSetup<Command, Totals> setup =
                 ReplicaSetup.of(own, root.resolve(node))
                         .withOverrides(over)

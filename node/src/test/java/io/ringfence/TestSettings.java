@@ -36,7 +36,7 @@ public final class TestSettings {
                       status-timeout = 2 s
                       # Heartbeats and gossip are a large part of what a test costs.
                       leader.heartbeat = 250 ms
-                      downing.round = 40 ms
+                      downing.round = 80 ms
                     }
                     akka {
                       scheduler.implementation = io.ringfence.internal.SleepingScheduler
@@ -52,6 +52,11 @@ public final class TestSettings {
                       coordinated-shutdown.run-by-jvm-shutdown-hook = off
                     }
                     """);
+
+    /** Like {@link #REPLICA}, for nodes whose many groups each have heartbeats and ticks. */
+    public static final Config PARTITIONS =
+            ConfigFactory.parseString("ringfence { tick = 50 ms, leader.heartbeat = 500 ms }")
+                    .withFallback(REPLICA);
 
     /** For a test of what a leader still does while its node leaves. */
     public static final Config LONG_SHUTDOWN =
@@ -74,6 +79,7 @@ public final class TestSettings {
                   scheduler.implementation = io.ringfence.internal.SleepingScheduler
                   remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
                   cluster.roles = [%s]
+                  cluster.failure-detector.heartbeat-interval = 500 ms
                   cluster.failure-detector.acceptable-heartbeat-pause = 10 s
                 }
                 """

@@ -70,9 +70,7 @@ final class Nodes implements AutoCloseable {
 
     void start(Path root) throws InterruptedException {
         Config settings =
-                ConfigFactory.parseString(scenario.settings())
-                        .withFallback(TestSettings.QUICK_CLUSTER)
-                        .withFallback(TestSettings.REPLICA);
+                ConfigFactory.parseString(scenario.settings()).withFallback(TestSettings.REPLICA);
         List<String> addresses = new ArrayList<>();
         for (String node : scenario.nodeNames()) {
             addresses.add("127.0.0.1:" + TestPorts.free());

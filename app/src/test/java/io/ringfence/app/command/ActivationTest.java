@@ -48,8 +48,7 @@ class ActivationTest {
     private static final List<String> NODES = List.of("r1", "r2", "r3");
     private static final Config SETTINGS =
             ConfigFactory.parseString("ringfence { activation = manual, inspector = on }")
-                    .withFallback(TestSettings.QUICK_CLUSTER)
-                    .withFallback(TestSettings.REPLICA);
+                    .withFallback(TestSettings.PARTITIONS);
     private static final Group<?, Count, Integer> FIRST = group(new First());
     private static final Group<?, Count, Integer> SECOND = group(new Second());
 
