@@ -166,6 +166,8 @@ class DocumentedCodeTest {
                                 java,
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:+UseSerialGC",
+                                "-XX:+UnlockDiagnosticVMOptions",
+                                "-XX:-BytecodeVerificationRemote",
                                 logging,
                                 "-cp",
                                 jar,
