@@ -62,7 +62,8 @@ public final class Checker {
                 .toList();
     }
 
-    private Verdict search(List<Operation> operations) {
+    /** The same kind of verdict as {@link #check}, but a violation is not narrowed down. */
+    Verdict search(List<Operation> operations) {
         boolean counter = operations.stream().anyMatch(o -> o.call().isOfCounter());
         return counter
                 ? new Search<>(new Counter(), operations, limit.get()).run()

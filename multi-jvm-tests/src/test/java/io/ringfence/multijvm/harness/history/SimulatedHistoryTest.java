@@ -41,7 +41,7 @@ class SimulatedHistoryTest {
         Optional<List<Operation>> wrong = forgery.of(history(seed));
         wrong.ifPresent(
                 operations ->
-                        assertThat(CHECKER.check(operations))
+                        assertThat(CHECKER.search(operations))
                                 .as("seed %d", seed)
                                 .isInstanceOf(Verdict.Violation.class));
         return wrong.isPresent();
