@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.format.Feature;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -58,7 +58,7 @@ final class AlarmNode extends GroupNode<Alarms.Command, Alarms.Counts> {
         first.await(
                 () ->
                         assertThat(first.status().versions().orElseThrow().format())
-                                .isEqualTo(MachineFormats.HIGHEST));
+                                .isEqualTo(Feature.HIGHEST_FORMAT));
         return nodes;
     }
 

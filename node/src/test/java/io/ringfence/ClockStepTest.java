@@ -5,7 +5,6 @@ import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.api.Consistency;
-import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.machines.EphemeralCommand.NextExpiry;
 import io.ringfence.machines.EphemeralCommand.PutEphemeral;
 import io.ringfence.machines.EphemeralReply.ExpiresAt;
@@ -25,6 +24,7 @@ import io.ringfence.machines.TimestampCommand.Take;
 import io.ringfence.machines.TimestampReply.Taken;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.MemberChange;
+import io.ringfence.protocol.format.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ class ClockStepTest {
         r1.await(
                 () ->
                         assertThat(r1.status().versions().map(VersionStatus::format))
-                                .contains(MachineFormats.HIGHEST));
+                                .contains(Feature.HIGHEST_FORMAT));
         r1.takeOver();
         return r1;
     }

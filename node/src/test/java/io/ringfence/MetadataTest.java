@@ -24,7 +24,7 @@ import io.ringfence.api.RingfenceClient;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.outbox.Outbox;
-import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -160,7 +160,7 @@ class MetadataTest {
                                                         .versions()
                                                         .orElseThrow()
                                                         .format())
-                                        .isGreaterThanOrEqualTo(Metadata.FORMAT));
+                                        .isGreaterThanOrEqualTo(Feature.METADATA.format()));
     }
 
     @BeforeEach

@@ -9,7 +9,7 @@ import io.ringfence.StuckGroups.Bank;
 import io.ringfence.StuckGroups.Name;
 import io.ringfence.StuckGroups.Stock;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.protocol.format.Feature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -43,7 +43,7 @@ class StuckDataTest {
             }
             for (HostedGroup<?, ?> group : host.groups()) {
                 assertThat(StuckGroups.status(group).versions().orElseThrow().format())
-                        .isEqualTo(MachineFormats.HIGHEST);
+                        .isEqualTo(Feature.HIGHEST_FORMAT);
                 StuckGroups.snapshot(host, group);
             }
         }

@@ -39,7 +39,8 @@ class EffectsFormatTest {
                     List.of("b"),
                     List.of(new ScheduledTimer("ü😀", 9, 2)),
                     List.of("out"),
-                    0);
+                    0,
+                    List.of());
 
     private static byte[] entry(EntryEffects effects) {
         return EntryCodec.encode(Entry.of(ID, 5, Content.Decided.of(EVENTS, effects)));

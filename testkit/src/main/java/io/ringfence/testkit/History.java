@@ -4,9 +4,10 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.Context;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -79,10 +80,10 @@ final class History<S, C, R> {
     private void write(List<LogEntry> log) {
         List<String> lines = new ArrayList<>(file.lines());
         if (!lines.isEmpty()) lines.add("");
-        HistorySegment<S, C, R> segment = segment(DataFormat.CURRENT);
+        HistorySegment<S, C, R> segment = segment(Feature.ORDERED_JSON.format());
         String state = segment.initial().state();
         Map<String, String> first = segment.initial().values();
-        first.put(FORMAT, String.valueOf(DataFormat.CURRENT));
+        first.put(FORMAT, String.valueOf(Feature.ORDERED_JSON.format()));
         lines.add(JsonText.object(first));
         for (LogEntry entry : log) {
             Map<String, String> line = new LinkedHashMap<>();
@@ -126,7 +127,7 @@ final class History<S, C, R> {
     private int format(Line line) {
         try {
             String format = JsonText.values(line.text).get(FORMAT);
-            return format == null ? DataFormat.FIRST : Integer.parseInt(format);
+            return format == null ? JsonFormat.FIRST : Integer.parseInt(format);
         } catch (RuntimeException e) {
             throw unreadable(line, e);
         }

@@ -11,7 +11,7 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Partitioned;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.JsonSnapshots;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.values.Difference;
@@ -21,6 +21,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Sent;
+import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,9 +70,9 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         this.events = events;
         this.snapshots = snapshots;
         this.partition = partition;
-        this.format = DataFormat.CURRENT;
+        this.format = Feature.ORDERED_JSON.format();
         this.formats = new ArrayList<>();
-        for (int each = DataFormat.FIRST; each <= MachineFormats.HIGHEST; each++) {
+        for (int each = JsonFormat.FIRST; each <= Feature.HIGHEST_FORMAT; each++) {
             formats.add(new EventSourcedMachine<>(this, each));
         }
     }
@@ -79,8 +80,8 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     private EventSourcedMachine(EventSourcedMachine<S, C, E, R> given, int format) {
         this.definition = given.definition;
         this.codec = MachineFormats.in(format, given.codec);
-        this.events = DataFormat.in(format, given.events);
-        this.snapshots = DataFormat.in(format, given.snapshots);
+        this.events = JsonFormat.in(format, given.events);
+        this.snapshots = JsonFormat.in(format, given.snapshots);
         this.format = format;
         this.partition = given.partition;
         this.formats = given.formats;
@@ -95,7 +96,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     EventSourcedMachine<S, C, E, R> with(
             Supplier<MissingFields> stored, Codec<C, R> commands, SnapshotCodec<S> state) {
         return new EventSourcedMachine<>(
-                definition, commands, DataFormat.with(stored, events), state, partition);
+                definition, commands, JsonFormat.with(stored, events), state, partition);
     }
 
     public static boolean isPartitioned(StateMachine<?, ?, ?> machine) {
@@ -137,7 +138,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     /** The same state machine, with codecs that write and read that data format. */
     public EventSourcedMachine<S, C, E, R> in(int format) {
-        return formats.get(Math.min(format, MachineFormats.HIGHEST));
+        return formats.get(Math.min(format, Feature.HIGHEST_FORMAT));
     }
 
     public EventSourced<S, C, E, R> definition() {
@@ -254,11 +255,10 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         Optional<String> difference;
         try {
             read = requireNonNull(events.decode(bytes.toByteArray()), "decode returned null");
-            // The first format sorts maps.
             difference =
-                    format == DataFormat.FIRST
-                            ? Difference.ignoringOrder(event, read)
-                            : Difference.between(event, read);
+                    Feature.ORDERED_JSON.isActive(format)
+                            ? Difference.between(event, read)
+                            : Difference.ignoringOrder(event, read);
         } catch (Throwable e) {
             throw failure(name(event) + " cannot be read back", e);
         }

@@ -5,18 +5,14 @@ import io.ringfence.api.EventCodec;
 import io.ringfence.api.JsonCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.JsonCommands;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
-import io.ringfence.protocol.TypeShape;
 import java.util.function.Supplier;
 
-/** Finds out which data formats the codecs of a state machine have: see {@link DataFormat}. */
+/** Finds out which data formats the codecs of a state machine have: see {@link JsonFormat}. */
 public final class MachineFormats {
-    /** The newest data format that this build knows, for every kind of state machine. */
-    public static final int HIGHEST = TypeShape.FORMAT;
-
     private MachineFormats() {}
 
     public static <C, R> Codec<C, R> in(int format, Codec<C, R> codec) {
@@ -35,7 +31,7 @@ public final class MachineFormats {
                         ? machine.codec()
                         : new JsonCommands<>(
                                 json.command().with(stored), json.reply().with(stored));
-        SnapshotCodec<S> snapshots = DataFormat.with(stored, machine.snapshots());
+        SnapshotCodec<S> snapshots = JsonFormat.with(stored, machine.snapshots());
         return machine instanceof EventSourcedMachine<S, C, ?, R> sourced
                 ? sourced.with(stored, codec, snapshots)
                 : new WithCodecs<>(machine, codec, snapshots);

@@ -5,15 +5,12 @@ package io.ringfence.protocol.effects;
  *
  * @param upTo the event, or the last of the events
  * @param written whether a read model has stored {@code upTo} as its position. False for a skip,
- *     for other handlers, and in entries before {@link EntryEffects#TRACKING_FORMAT}
+ *     for other handlers, and in entries before data format 3
  * @param cause only for {@link Kind#DEAD}
  */
 public record Acknowledgement(
         String outbox, EventId upTo, boolean written, Kind kind, DeadLetter.Cause cause) {
-    /**
-     * All but the first need {@link EntryEffects#TRACKING_FORMAT} (ADR 0065). Entries store the
-     * names.
-     */
+    /** All but the first need data format 3 (ADR 0065). Entries store the names. */
     public enum Kind {
         /** Removes the waiting events up to and including that one. */
         UP_TO,

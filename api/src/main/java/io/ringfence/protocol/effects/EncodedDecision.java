@@ -36,6 +36,12 @@ public record EncodedDecision<S>(
                 events, reply, refusal, after, decoded, effects, type, awaitsUpgrade);
     }
 
+    /** With another reply and another refusal, which does not await an upgrade. */
+    public EncodedDecision<S> withOutcome(Payload other, Optional<String> why) {
+        return new EncodedDecision<>(
+                events, other, why, after, decoded, effects, commandType, false);
+    }
+
     /** A rejection that no entry records, because a retry succeeds after the upgrade. */
     public static <S> EncodedDecision<S> awaitingUpgrade(String why, S state) {
         return new EncodedDecision<>(

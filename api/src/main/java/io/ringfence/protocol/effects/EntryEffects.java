@@ -1,6 +1,6 @@
 package io.ringfence.protocol.effects;
 
-import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.format.Feature;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param scheduled each replaces the timer with its key
  * @param outboxes each gets all events of the entry
  * @param origin makes the keys of these events unique across groups; 0 if they have none
- * @param sent the commands for partitions; only from {@link #TRACKING_FORMAT} on
+ * @param sent the commands for partitions; only with {@link Feature#MESSAGES}
  */
 public record EntryEffects(
         Optional<String> fired,
@@ -22,12 +22,6 @@ public record EntryEffects(
         List<String> outboxes,
         long origin,
         List<Sent> sent) {
-    /** The data format that must be active before an entry has effects (ADR 0056). */
-    public static final int FORMAT = 2;
-
-    /** From this data format on, entries have origins and say what was written (ADR 0060). */
-    public static final int TRACKING_FORMAT = SteadyTime.FORMAT;
-
     public static final EntryEffects NONE = of(List.of(), List.of(), List.of());
 
     private static final int PART_BYTES = 64;
@@ -39,22 +33,11 @@ public record EntryEffects(
         sent = List.copyOf(sent);
     }
 
-    /** Without messages. */
-    public EntryEffects(
-            Optional<String> fired,
-            Optional<Acknowledgement> acknowledged,
-            List<String> cancelled,
-            List<ScheduledTimer> scheduled,
-            List<String> outboxes,
-            long origin) {
-        this(fired, acknowledged, cancelled, scheduled, outboxes, origin, List.of());
-    }
-
     /** The effects that a state machine can decide on. */
     public static EntryEffects of(
             List<String> cancelled, List<ScheduledTimer> scheduled, List<String> outboxes) {
         return new EntryEffects(
-                Optional.empty(), Optional.empty(), cancelled, scheduled, outboxes, 0);
+                Optional.empty(), Optional.empty(), cancelled, scheduled, outboxes, 0, List.of());
     }
 
     /**
@@ -73,6 +56,10 @@ public record EntryEffects(
                 fired, Optional.of(acknowledgement), cancelled, scheduled, outboxes, origin, sent);
     }
 
+    EntryEffects cancelling(List<String> keys) {
+        return new EntryEffects(fired, acknowledged, keys, scheduled, outboxes, origin, sent);
+    }
+
     public EntryEffects sending(List<Sent> commands) {
         return new EntryEffects(
                 fired, acknowledged, cancelled, scheduled, outboxes, origin, commands);
@@ -82,7 +69,7 @@ public record EntryEffects(
      * These effects as an entry in that data format records them, from a leader with that origin.
      */
     public EntryEffects in(int format, long leaderOrigin) {
-        if (format < TRACKING_FORMAT) {
+        if (!Feature.TRACKING.isActive(format)) {
             return acknowledged.map(a -> acknowledging(a.untracked())).orElse(this);
         }
         if (outboxes.isEmpty()) return this;

@@ -1,6 +1,5 @@
 package io.ringfence.protocol.effects;
 
-import io.ringfence.protocol.SteadyTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,9 +8,6 @@ import org.pcollections.TreePMap;
 /** The strings that a command carries beside its bytes, such as a trace id (ADR 0064). */
 public record Metadata(TreePMap<String, String> values) {
     public static final Metadata NONE = new Metadata(TreePMap.empty());
-
-    /** The data format that must be active before an entry has metadata. */
-    public static final int FORMAT = SteadyTime.FORMAT;
 
     public static final int KEYS_MAX = 16;
 

@@ -137,15 +137,7 @@ public final class PendingEffects {
     /** Those effects without the cancellations of timers that do not exist. */
     public EntryEffects effective(EntryEffects effects) {
         if (effects.cancelled().isEmpty()) return effects;
-        List<String> existing = effects.cancelled().stream().filter(byKey::containsKey).toList();
-        return new EntryEffects(
-                effects.fired(),
-                effects.acknowledged(),
-                existing,
-                effects.scheduled(),
-                effects.outboxes(),
-                effects.origin(),
-                effects.sent());
+        return effects.cancelling(effects.cancelled().stream().filter(byKey::containsKey).toList());
     }
 
     /** In the order in which they fire. */

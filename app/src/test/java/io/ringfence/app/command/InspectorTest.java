@@ -20,7 +20,7 @@ import io.ringfence.http.Chromium;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
-import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.format.Feature;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -134,7 +134,7 @@ class InspectorTest {
                                                 .versions()
                                                 .orElseThrow()
                                                 .format())
-                                .isGreaterThanOrEqualTo(Metadata.FORMAT));
+                                .isGreaterThanOrEqualTo(Feature.METADATA.format()));
         put("hostile/1", HOSTILE);
         put(new Put("invoice", "", Optional.of(NUMBERS)));
         for (int i = 0; i < 30; i++) put("note-%02d".formatted(i), "text " + i);

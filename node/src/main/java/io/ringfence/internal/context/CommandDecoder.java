@@ -3,10 +3,11 @@ package io.ringfence.internal.context;
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
@@ -44,7 +45,7 @@ final class CommandDecoder implements SpeculativeState {
         Codec<?, ?> codec = machine.codec();
         this.machine = machine;
         this.codecs =
-                IntStream.rangeClosed(DataFormat.FIRST, DataFormat.CURRENT)
+                IntStream.rangeClosed(JsonFormat.FIRST, Feature.ORDERED_JSON.format())
                         .<Codec<?, ?>>mapToObj(each -> MachineFormats.in(each, codec))
                         .toList();
     }
@@ -55,7 +56,7 @@ final class CommandDecoder implements SpeculativeState {
         if (version == 0) return new Prepared(command, this);
         Content.Command c = (Content.Command) command.content();
         try {
-            Codec<?, ?> codec = codecs.get(Math.min(format, DataFormat.CURRENT));
+            Codec<?, ?> codec = codecs.get(Math.min(format, Feature.ORDERED_JSON.format()));
             Object read = codec.decodeCommand(c.payload().toByteArray());
             Entry entry =
                     limits.gate().isOpen(ReleaseTypes.COMMANDS)

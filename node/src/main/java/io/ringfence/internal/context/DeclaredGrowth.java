@@ -2,7 +2,6 @@ package io.ringfence.internal.context;
 
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Growth;
 
@@ -14,8 +13,7 @@ public final class DeclaredGrowth {
             StateMachine<?, C, ?> machine, Payload command, int format, MachineErrors errors) {
         try {
             C decoded =
-                    MachineFormats.in(Math.min(format, DataFormat.CURRENT), machine.codec())
-                            .decodeCommand(command.toByteArray());
+                    MachineFormats.in(format, machine.codec()).decodeCommand(command.toByteArray());
             return machine.mayGrow(decoded) ? Growth.GROWS : Growth.NONE;
         } catch (UnsupportedOperationException undeclared) {
             return Growth.UNKNOWN;

@@ -1,7 +1,7 @@
 package io.ringfence.internal.context;
 
 import io.ringfence.api.internal.FailureText;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.protocol.format.Feature;
 import java.util.Set;
 
 /** Describes an exception, such as one that a state machine threw, in one line. */
@@ -45,7 +45,8 @@ public final class ExceptionText {
      */
     public static String forSession(Throwable e, int format) {
         // Builds that know only the first format fail on anything but a RuntimeException.
-        if (format == DataFormat.FIRST && e instanceof RuntimeException) return deterministic(e);
+        boolean first = !Feature.FAILURE_TEXTS.isActive(format);
+        if (first && e instanceof RuntimeException) return deterministic(e);
         // The messages of these exceptions differ between JDK versions.
         if (FailureText.isProgrammingError(e)) return FailureText.ERROR + e.getClass().getName();
         return FailureText.of(e);

@@ -4,13 +4,14 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.MappedSnapshots;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.types.TypeReaders;
 import java.util.List;
@@ -75,7 +76,7 @@ public final class GroupTypes {
         ReleaseTypes types = MachineFormats.types(machine);
         Program program =
                 new Program(
-                        false, machine.version(), MachineFormats.HIGHEST, types.shape(), manual);
+                        false, machine.version(), Feature.HIGHEST_FORMAT, types.shape(), manual);
         return new GroupTypes(program, types, types, Optional.empty());
     }
 
@@ -123,7 +124,7 @@ public final class GroupTypes {
     public <S> SnapshotCodec<S> withDefaults(SnapshotCodec<S> codec, TypeShape shape) {
         if (bound == null || newest(shape).isEmpty()) return codec;
         MissingFields then = release.missingFields(newest(shape));
-        return DataFormat.with(() -> then, codec);
+        return JsonFormat.with(() -> then, codec);
     }
 
     /** Either a partition's replica or its node's table may be behind the other. */

@@ -16,7 +16,7 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Standing;
-import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.ClockReport;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -91,7 +91,7 @@ public final class ReplicaStatusMapper {
         boolean used =
                 shared.effects().areUsed()
                         || shared.effects().wereUsed()
-                        || s.log().format() == EntryEffects.FORMAT;
+                        || s.log().format() == Feature.EFFECTS.format();
         List<EffectsStatus.OverdueTask> tasks = shared.published().overdueTasks().status();
         if (!used && tasks.isEmpty()) return Optional.empty();
         EffectsStatus own = shared.effects().status();

@@ -15,11 +15,11 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Backoff;
-import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.format.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,7 +151,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
 
     private boolean isTracking() {
         int format = shared.published().replica().orElseThrow().state().log().format();
-        return format >= EntryEffects.TRACKING_FORMAT;
+        return Feature.TRACKING.isActive(format);
     }
 
     private void deliverNext() throws InterruptedException, HandlerCalls.Unwanted {

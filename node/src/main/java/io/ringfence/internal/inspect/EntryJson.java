@@ -9,7 +9,6 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
@@ -21,6 +20,7 @@ import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.Sent;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogLines;
@@ -177,7 +177,7 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                 "event",
                 Envelope.holdsCommands(outbox)
                         ? new ValueJson().decoded(event.event(), machine.codec()::decodeCommand)
-                        : event(event.event(), DataFormat.CURRENT, new ValueJson()));
+                        : event(event.event(), Feature.ORDERED_JSON.format(), new ValueJson()));
         return new Page.Item(
                 with(json, event.metadata()), List.of(event.event()), event.stampMillis());
     }

@@ -8,24 +8,20 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SessionLimits;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 
 /**
  * A running digest over all applied entries: epoch, index, time, kind and payload. Replicas that
  * applied the same entries have the same digest. For one thread at a time.
  */
 final class AppliedDigest {
-    /**
-     * SHA-256 would take a twentieth of a write's time, so this data format uses {@link Checksums}.
-     */
-    private static final int CHECKSUMS_FORMAT = SteadyTime.FORMAT;
-
     private final MessageDigest sha256 = sha256();
     private final MessageDigest checksums = new Checksums();
     private MessageDigest hash = sha256;
@@ -48,7 +44,7 @@ final class AppliedDigest {
 
     /** {@code format} is the data format that is active after the entry. */
     void add(Entry entry, int format) {
-        hash = format < CHECKSUMS_FORMAT ? sha256 : checksums;
+        hash = Feature.CHECKSUMS.isActive(format) ? checksums : sha256;
         hash.update(value);
         scratch.clear().putLong(entry.epoch().value()).putLong(entry.index().value());
         scratch.putLong(entry.stampMillis()).put(kind(entry.content()));
@@ -91,16 +87,10 @@ final class AppliedDigest {
 
     private static String text(Members members) {
         StringBuilder text = new StringBuilder();
-        members.voters()
-                .forEach(
-                        (r, incarnation) ->
-                                text.append(r).append(' ').append(incarnation).append(';'));
-        text.append('|');
-        members.before()
-                .forEach(
-                        (r, incarnation) ->
-                                text.append(r).append(' ').append(incarnation).append(';'));
-        text.append('|');
+        for (var voters : List.of(members.voters(), members.before())) {
+            voters.forEach((r, incarnation) -> text.append(r + " " + incarnation + ";"));
+            text.append('|');
+        }
         members.learners()
                 .forEach(
                         (r, aim) -> {

@@ -2,7 +2,7 @@ package io.ringfence.internal.replica;
 
 import io.ringfence.api.Change;
 import io.ringfence.api.Codec;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
@@ -38,7 +38,7 @@ public final class ChangeHistory<R> {
 
     private final ChangeRing<R> kept;
 
-    private volatile int format = DataFormat.FIRST;
+    private volatile int format = JsonFormat.FIRST;
     private volatile Codec<?, R> codec;
 
     private volatile Runnable reader = () -> {};

@@ -4,7 +4,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.internal.context.DeclaredGrowth;
@@ -225,7 +225,7 @@ record EventDecider<S, C>(
     @Override
     public DecidingState<S> upgraded(DecidingState<S> ahead) {
         try {
-            return ahead.with(this, DataFormat.upgraded(machine, ahead.state()));
+            return ahead.with(this, JsonFormat.upgraded(machine, ahead.state()));
         } catch (Throwable e) {
             errors().log(MachineCalls.UPGRADING, e);
             // The replicas may succeed, and then have another state than this leader.

@@ -11,7 +11,7 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineFormats;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
@@ -28,6 +28,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
@@ -86,7 +87,7 @@ public final class Machine<S, C, R> {
         this.replyBytesMax = replyBytesMax;
         this.changes = changes;
         this.state = stateMachine.empty();
-        useFormat(DataFormat.FIRST, TypeShape.NONE);
+        useFormat(JsonFormat.FIRST, TypeShape.NONE);
     }
 
     private void useFormat(int format, TypeShape shape) {
@@ -187,7 +188,7 @@ public final class Machine<S, C, R> {
     }
 
     private void checkKnown(int version, int format) {
-        int known = MachineFormats.HIGHEST;
+        int known = Feature.HIGHEST_FORMAT;
         if (format > known) throw CannotApply.ofFormat(format, known);
         if (version > knownVersion()) throw CannotApply.ofVersion(version, knownVersion());
     }
@@ -203,7 +204,7 @@ public final class Machine<S, C, R> {
 
     /** The codec of snapshots in that data format. Thread-safe. */
     SnapshotCodec<S> snapshots(int format) {
-        return DataFormat.in(format, stateMachine.snapshots());
+        return JsonFormat.in(format, stateMachine.snapshots());
     }
 
     /** Reads the snapshot at that position. Thread-safe. */
@@ -440,7 +441,7 @@ public final class Machine<S, C, R> {
                             stateMachine.apply(before, context, command), "apply returned null");
             // Earlier builds accept a null state, and the entries that they applied keep their
             // result.
-            if (format != DataFormat.FIRST) {
+            if (Feature.FAILURE_TEXTS.isActive(format)) {
                 requireNonNull(after.state(), "apply returned a null state");
             }
         } catch (Throwable e) {

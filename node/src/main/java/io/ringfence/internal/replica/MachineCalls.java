@@ -2,7 +2,7 @@ package io.ringfence.internal.replica;
 
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Entry;
@@ -23,7 +23,7 @@ final class MachineCalls {
 
     <S> S upgrade(StateMachine<S, ?, ?> machine, S state) {
         try {
-            return DataFormat.upgraded(machine, state);
+            return JsonFormat.upgraded(machine, state);
         } catch (Throwable e) {
             errors.log(UPGRADING, e);
             throw CannotApply.ofJvm(UPGRADING, e);

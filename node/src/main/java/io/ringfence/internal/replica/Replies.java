@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
-import io.ringfence.api.internal.codec.DataFormat;
 import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.session.Remembered;
 import java.util.Optional;
 import java.util.function.Function;
@@ -70,7 +70,8 @@ record Replies<C, R>(
             Outcome<Payload> first = withoutBytes(e);
             if (CannotApply.dependsOnJvm(e)) throw CannotApply.ofJvm(ENCODING, e);
             // A codec's message may show a value in an order that differs between JVMs.
-            boolean asReleased = format == DataFormat.FIRST && e instanceof RuntimeException;
+            boolean asReleased =
+                    !Feature.FAILURE_TEXTS.isActive(format) && e instanceof RuntimeException;
             String why = asReleased ? ExceptionText.deterministic(e) : e.getClass().getName();
             return new Kept(new Remembered.Lost(NO_BYTES + why), Optional.of(first));
         }

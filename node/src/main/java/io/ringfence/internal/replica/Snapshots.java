@@ -5,9 +5,8 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.ActorContext;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.api.StateMachine;
-import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.client.Backlogs;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -16,6 +15,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
@@ -137,7 +137,7 @@ final class Snapshots {
         int version = Math.max(machine.version(), shared.types().version());
         boolean later =
                 at.version() > version
-                        || at.format() > MachineFormats.HIGHEST
+                        || at.format() > Feature.HIGHEST_FORMAT
                         || !shared.types().reads(at.shape());
         if (later || state.snapshots().ids().contains(snapshot.id())) {
             chunks.check(snapshot);
@@ -146,7 +146,7 @@ final class Snapshots {
         ActorRef<ReplicaMessage> self = context.getSelf();
         chunks.checkAndDecode(
                 snapshot,
-                DataFormat.in(
+                JsonFormat.in(
                         at.format(), shared.types().withDefaults(machine.snapshots(), at.shape())),
                 cause -> self.tell(new ReplicaMessage.Undecodable(snapshot.id(), cause)));
     }

@@ -3,13 +3,13 @@ package io.ringfence.internal.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.KeyExpiry;
-import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.Suite;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.SpeculativeState;
@@ -53,11 +53,11 @@ class LeaderDecisionsTest {
     @Test
     void builtInStateMachinesReportTheDataFormatOfClockSteps() {
         assertThat(Contexts.of(AtomicCounter.machine()).types().program(false).format())
-                .isEqualTo(MachineFormats.HIGHEST);
+                .isEqualTo(Feature.HIGHEST_FORMAT);
         assertThat(Contexts.of(Suite.machine()).types().program(false).format())
-                .isEqualTo(MachineFormats.HIGHEST);
+                .isEqualTo(Feature.HIGHEST_FORMAT);
         assertThat(Contexts.of(new KeyExpiry().machine()).types().program(false).format())
-                .isEqualTo(MachineFormats.HIGHEST);
+                .isEqualTo(Feature.HIGHEST_FORMAT);
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.ringfence.ProcessStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.internal.replica.Messages;
@@ -44,6 +43,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.message.Response;
 import java.io.IOException;
@@ -115,7 +115,7 @@ class WireSerializerTest {
         samples.add(new ReplicaMessage.Deliver(leader.getRef(), Messages.probe()));
         samples.add(new ReplicaMessage.DeliverChunk(Messages.piece()));
         samples.add(new LeaderMessage.Answered(answer()));
-        for (int format = SteadyTime.FORMAT; format <= MachineFormats.HIGHEST; format++) {
+        for (int format = SteadyTime.FORMAT; format <= Feature.HIGHEST_FORMAT; format++) {
             samples.add(new LeaderMessage.Answered(answerAfterClockStep(format)));
         }
         List<LeaderMessage.Request> requests = operations().stream().map(this::request).toList();

@@ -1,9 +1,9 @@
 package io.ringfence.internal.replica;
 
-import static io.ringfence.api.internal.codec.DataFormat.CURRENT;
-import static io.ringfence.api.internal.codec.DataFormat.FIRST;
+import static io.ringfence.api.internal.codec.JsonFormat.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.failure;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
+import static io.ringfence.protocol.format.Feature.ORDERED_JSON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -102,14 +102,14 @@ class EventReadBackTest {
     void anEventThatComesBackChangedIsRejectedWithTheDifference() {
         Line line = withCodec(names -> names.replace("zoe", "zoey"));
         assertThat(rejected(line, FIRST)).contains("Joined", "seats", "zoe");
-        assertThat(rejected(line, CURRENT)).contains("Joined", "seats", "zoey");
+        assertThat(rejected(line, ORDERED_JSON.format())).contains("Joined", "seats", "zoey");
     }
 
     @Test
     void anotherOrderIsADifferenceOnlyInTheCurrentFormat() {
         Line line = withCodec(names -> "al zoe");
         assertThat(agreed(line, FIRST)).containsExactly("al", "zoe");
-        assertThat(rejected(line, CURRENT)).contains("seats");
+        assertThat(rejected(line, ORDERED_JSON.format())).contains("seats");
     }
 
     @Test
@@ -119,6 +119,6 @@ class EventReadBackTest {
                         names -> {
                             throw new IllegalArgumentException("too many names");
                         });
-        assertThat(rejected(line, CURRENT)).contains("Joined", "too many names");
+        assertThat(rejected(line, ORDERED_JSON.format())).contains("Joined", "too many names");
     }
 }

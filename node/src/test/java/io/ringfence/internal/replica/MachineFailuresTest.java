@@ -1,9 +1,9 @@
 package io.ringfence.internal.replica;
 
-import static io.ringfence.api.internal.codec.DataFormat.CURRENT;
-import static io.ringfence.api.internal.codec.DataFormat.FIRST;
+import static io.ringfence.api.internal.codec.JsonFormat.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.failure;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
+import static io.ringfence.protocol.format.Feature.ORDERED_JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -12,7 +12,6 @@ import ch.qos.logback.classic.Level;
 import io.ringfence.CapturedLog;
 import io.ringfence.Counter;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -21,6 +20,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.Remembered;
@@ -47,9 +47,9 @@ class MachineFailuresTest {
 
     private final Faults faults = new Faults();
     private final MachineDriver<Long, String, Long> commands =
-            new MachineDriver<>(faults.commands(), CURRENT);
+            new MachineDriver<>(faults.commands(), ORDERED_JSON.format());
     private final MachineDriver<Long, String, Long> events =
-            new MachineDriver<>(faults.events(), CURRENT);
+            new MachineDriver<>(faults.events(), ORDERED_JSON.format());
 
     private static Stream<Named<Throwable>> named(Stream<Throwable> thrown) {
         return thrown.map(each -> Named.of(each.getClass().getSimpleName(), each));
@@ -172,7 +172,7 @@ class MachineFailuresTest {
     @Test
     void aLargerStackAppliesTheEntryAtWhichASmallerOneHalts() throws Exception {
         Counter deep = new Counter(false, UnaryOperator.identity(), MachineFailuresTest::depth);
-        MachineDriver<Long, String, Long> group = new MachineDriver<>(deep, CURRENT);
+        MachineDriver<Long, String, Long> group = new MachineDriver<>(deep, ORDERED_JSON.format());
         Entry entry = group.inSession(1, "500000");
         assertThat(withStack(1L << 20, () -> halt(group, entry))).contains("StackOverflowError");
         assertThat(withStack(256L << 20, () -> group.apply(entry)))
@@ -195,9 +195,9 @@ class MachineFailuresTest {
                         halt(
                                 commands,
                                 commands.next(
-                                        new Content.VersionRaised(1, MachineFormats.HIGHEST + 1))))
+                                        new Content.VersionRaised(1, Feature.HIGHEST_FORMAT + 1))))
                 .contains(
-                        "data format " + (MachineFormats.HIGHEST + 1),
+                        "data format " + (Feature.HIGHEST_FORMAT + 1),
                         "later release of Ringfence");
     }
 

@@ -1,8 +1,8 @@
 package io.ringfence.internal.replica;
 
-import static io.ringfence.api.internal.codec.DataFormat.CURRENT;
-import static io.ringfence.api.internal.codec.DataFormat.FIRST;
+import static io.ringfence.api.internal.codec.JsonFormat.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
+import static io.ringfence.protocol.format.Feature.ORDERED_JSON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +11,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.codec.DataFormat;
+import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Payload;
@@ -78,7 +78,7 @@ class MachineFormatTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FIRST, CURRENT})
+    @ValueSource(ints = {0, 1})
     void allBytesAreInTheActiveFormat(int format) {
         var group = new MachineDriver<>(new Line(), format);
         Machine<Seats, String, Seats> machine = group.machine();
@@ -107,7 +107,7 @@ class MachineFormatTest {
                 .map(MachineFormatTest::text)
                 .allMatch(json -> json.matches(format == FIRST ? ".*al.*zoe.*" : ".*zoe.*al.*"));
         assertThat(snapshot.codec().version())
-                .isEqualTo(DataFormat.in(format, new Line().snapshots()).version());
+                .isEqualTo(JsonFormat.in(format, new Line().snapshots()).version());
     }
 
     /** A replica that restored a snapshot of the first format has the sorted order. */
@@ -121,9 +121,12 @@ class MachineFormatTest {
                         .speculativeState(1_000, GroupMetrics.none().replica())
                         .orElseThrow();
 
-        Entry raised = group.next(new Content.VersionRaised(1, CURRENT, false));
+        Entry raised = group.next(new Content.VersionRaised(1, ORDERED_JSON.format(), false));
         group.machine().apply(raised);
-        Entry decided = leader.after(raised).decide(group.command("\"bo\""), 1, CURRENT).entry();
+        Entry decided =
+                leader.after(raised)
+                        .decide(group.command("\"bo\""), 1, ORDERED_JSON.format())
+                        .entry();
         assertThat(text(result(group.apply(replicated(decided))))).matches(".*zoe.*al.*bo.*");
         assertThat(group.state().seats().keySet()).containsExactly("zoe", "al", "bo");
     }
@@ -139,19 +142,22 @@ class MachineFormatTest {
                         .speculativeState(1_000, GroupMetrics.none().replica())
                         .orElseThrow();
 
-        Entry format = group.next(new Content.VersionRaised(1, CURRENT, true));
+        Entry format = group.next(new Content.VersionRaised(1, ORDERED_JSON.format(), true));
         group.machine().apply(format);
         SpeculativeState.Prepared decided =
-                leader.after(format).decide(group.command("\"bo\""), 1, CURRENT);
+                leader.after(format).decide(group.command("\"bo\""), 1, ORDERED_JSON.format());
         assertThat(text(result(group.apply(replicated(decided.entry())))))
                 .matches(".*al.*zoe.*bo.*");
         assertThat(group.state().seats().keySet()).containsExactly("al", "zoe", "bo");
 
         // A later version in the same format sorts nothing.
-        Entry version = group.next(new Content.VersionRaised(1, CURRENT));
+        Entry version = group.next(new Content.VersionRaised(1, ORDERED_JSON.format()));
         group.machine().apply(version);
         Entry read =
-                decided.after().after(version).decide(group.command("\"\""), 1, CURRENT).entry();
+                decided.after()
+                        .after(version)
+                        .decide(group.command("\"\""), 1, ORDERED_JSON.format())
+                        .entry();
         assertThat(text(result(group.apply(read)))).matches(".*al.*zoe.*bo.*");
         assertThat(group.state().seats().keySet()).containsExactly("al", "zoe", "bo");
     }
@@ -164,11 +170,14 @@ class MachineFormatTest {
                 group.machine()
                         .speculativeState(1_000, GroupMetrics.none().replica())
                         .orElseThrow();
-        Entry format = group.next(new Content.VersionRaised(1, CURRENT, true));
+        Entry format = group.next(new Content.VersionRaised(1, ORDERED_JSON.format(), true));
         line.overflows = true;
 
         assertThatThrownBy(() -> group.machine().apply(format)).isInstanceOf(CannotApply.class);
-        Entry refused = leader.after(format).decide(group.command("\"bo\""), 1, CURRENT).entry();
+        Entry refused =
+                leader.after(format)
+                        .decide(group.command("\"bo\""), 1, ORDERED_JSON.format())
+                        .entry();
         assertThat(((Content.Decided) refused.content()).refusal().orElseThrow())
                 .contains("StackOverflowError");
     }

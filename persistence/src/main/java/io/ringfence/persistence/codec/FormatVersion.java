@@ -1,7 +1,7 @@
 package io.ringfence.persistence.codec;
 
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
@@ -68,7 +68,7 @@ public final class FormatVersion {
     }
 
     private static int of(LogPosition position) {
-        if (position.format() >= TypeShape.FORMAT) return OF_SHAPES;
+        if (Feature.SHAPES.isActive(position.format())) return OF_SHAPES;
         if (position.stepsMillis() > 0) return OF_STEPS;
         if (position.format() > 0) return OF_DATA_FORMAT;
         return position.version() > 0

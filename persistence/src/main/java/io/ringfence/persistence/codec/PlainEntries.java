@@ -24,17 +24,18 @@ import java.util.Optional;
 final class PlainEntries {
     private PlainEntries() {}
 
+    /** A content qualifies if it equals what {@link #decode} builds, so no field gets lost. */
     static byte[] encode(Entry entry) {
-        if (!entry.metadata().isEmpty()) return null;
-        if (entry.content() instanceof Content.Command c && c.session().isEmpty()) {
+        if (entry.content() instanceof Content.Command c
+                && c.equals(new Content.Command(c.payload()))) {
             return head(entry, c.payload().size())
                     .bytes(Proto.Entry.COMMAND_FIELD_NUMBER, c.payload())
                     .toByteArray();
         }
         return entry.content() instanceof Content.Decided c
-                        && c.refusal().isEmpty()
-                        && c.effects().isEmpty()
-                        && c.commandType().isEmpty()
+                        && c.equals(
+                                new Content.Decided(
+                                        c.events(), c.reply(), Optional.empty(), c.session()))
                 ? encode(entry, c)
                 : null;
     }

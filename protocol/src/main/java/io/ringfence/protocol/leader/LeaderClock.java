@@ -2,7 +2,7 @@ package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
-import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.ClockReading;
@@ -180,7 +180,7 @@ final class LeaderClock {
                 recorded
                         ? "leases and sessions do not count the step"
                         : "leases and sessions count the step until data format "
-                                + SteadyTime.FORMAT
+                                + Feature.CLOCK_STEPS.format()
                                 + " is active";
         step.act(
                 new LeaderAction.Report(

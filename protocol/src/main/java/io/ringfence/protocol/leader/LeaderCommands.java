@@ -10,6 +10,7 @@ import io.ringfence.protocol.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
@@ -150,7 +151,8 @@ final class LeaderCommands {
             return;
         }
         // An earlier build would apply the entry without its metadata.
-        Metadata metadata = r.log().format() < Metadata.FORMAT ? Metadata.NONE : m.metadata();
+        Metadata metadata =
+                Feature.METADATA.isActive(r.log().format()) ? m.metadata() : Metadata.NONE;
         Entry command =
                 Entry.of(
                         nextId(step),
@@ -165,7 +167,7 @@ final class LeaderCommands {
             step.act(new LeaderAction.Reject(m.request(), full.get()));
             return;
         }
-        if (r.log().format() < EntryEffects.FORMAT && hasEffects(prepared.entry())) {
+        if (!Feature.EFFECTS.isActive(r.log().format()) && hasEffects(prepared.entry())) {
             if (entries.activateEffects(step)) {
                 // Activating the data format took the command's entry id, so decide again.
                 propose(step, m, now(step));
@@ -180,8 +182,8 @@ final class LeaderCommands {
 
     /** Why a message has to wait for an upgrade of this partition. */
     private static Optional<String> whyEarly(Log log, Envelope message) {
-        if (log.format() < EntryEffects.TRACKING_FORMAT) {
-            return Optional.of("messages need data format " + EntryEffects.TRACKING_FORMAT);
+        if (!Feature.MESSAGES.isActive(log.format())) {
+            return Optional.of("messages need data format " + Feature.MESSAGES.format());
         }
         if (log.version() >= message.version()) return Optional.empty();
         return Optional.of(
@@ -232,11 +234,11 @@ final class LeaderCommands {
     }
 
     private static Optional<String> whyInvalid(Replication r, Acknowledgement a) {
-        if (deciding(r).isEmpty() || r.log().format() < EntryEffects.FORMAT) {
+        if (deciding(r).isEmpty() || !Feature.EFFECTS.isActive(r.log().format())) {
             return Optional.of("this group has no outboxes");
         }
-        if (a.kind() != Kind.UP_TO && r.log().format() < EntryEffects.TRACKING_FORMAT) {
-            return Optional.of("dead letters need data format " + EntryEffects.TRACKING_FORMAT);
+        if (a.kind() != Kind.UP_TO && !Feature.DEAD_LETTERS.isActive(r.log().format())) {
+            return Optional.of("dead letters need data format " + Feature.DEAD_LETTERS.format());
         }
         boolean ofLetter = a.kind() == Kind.RETRY || a.kind() == Kind.DROP;
         if (ofLetter

@@ -5,7 +5,8 @@ import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
-import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.Program;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
@@ -41,10 +42,10 @@ final class LeaderEntries {
 
     /** False while some member has not reported the data format of timers and outboxes. */
     boolean activateEffects(LeaderStep step) {
-        if (!LeaderVersions.allKnow(step, EntryEffects.FORMAT)) return false;
+        if (!Feature.EFFECTS.isActive(LeaderVersions.lowest(step, Program::format))) return false;
         if (awaitsOperator(step)) return false;
-        raiseVersion(step, EntryEffects.FORMAT);
-        return step.replication().log().format() >= EntryEffects.FORMAT;
+        raiseVersion(step, Feature.EFFECTS.format());
+        return Feature.EFFECTS.isActive(step.replication().log().format());
     }
 
     private Optional<EntryId> raiseVersion(LeaderStep step, int formatMax) {

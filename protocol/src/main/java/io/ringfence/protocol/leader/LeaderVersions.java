@@ -5,9 +5,8 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.TypeShape;
-import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.GroupRelease;
@@ -39,7 +38,7 @@ final class LeaderVersions {
                         .orElseGet(() -> common(rules, step, formatMax));
         int version = Math.max(log.version(), common.version());
         int format = Math.max(log.format(), common.format());
-        TypeShape shape = common.format() < TypeShape.FORMAT ? log.shape() : common.shape();
+        TypeShape shape = Feature.SHAPES.isActive(common.format()) ? common.shape() : log.shape();
         boolean other =
                 version > log.version() || format > log.format() || !shape.hasTypesOf(log.shape());
         if (!other || version == 0) return Optional.empty();
@@ -120,24 +119,20 @@ final class LeaderVersions {
      * neither timers nor outboxes stays in the format before theirs, as under an earlier leader.
      */
     static int wantedFormat(LeaderStep step) {
-        if (allKnow(step, TypeShape.FORMAT)) return TypeShape.FORMAT;
-        if (allKnow(step, SteadyTime.FORMAT)) return SteadyTime.FORMAT;
+        int known = Math.min(lowest(step, Program::format), Feature.HIGHEST_FORMAT);
+        if (Feature.CLOCK_STEPS.isActive(known)) return known;
         boolean effects =
                 LeaderCommands.deciding(step.replication())
                         .filter(state -> state.machine().usesEffects())
                         .isPresent();
-        return effects ? EntryEffects.FORMAT : EntryEffects.FORMAT - 1;
-    }
-
-    static boolean allKnow(LeaderStep step, int format) {
-        return lowest(step, Program::format) >= format;
+        return effects ? Feature.EFFECTS.format() : Feature.ORDERED_JSON.format();
     }
 
     /** Why a decision cannot have timers or outboxes yet. */
     static String withoutEffects(LeaderStep step) {
-        List<String> missing = members(step, p -> p.format() < EntryEffects.FORMAT);
+        List<String> missing = members(step, p -> !Feature.EFFECTS.isActive(p.format()));
         return "timers and outboxes need data format "
-                + EntryEffects.FORMAT
+                + Feature.EFFECTS.format()
                 + ", which is activated once all members are connected and run a Ringfence that"
                 + " supports it; waiting for "
                 + (missing.isEmpty() ? "ringfence activate" : String.join(", ", missing));
@@ -150,7 +145,7 @@ final class LeaderVersions {
         return closed ? Program.VOTER : p.program();
     }
 
-    private static int lowest(LeaderStep step, ToIntFunction<Program> known) {
+    static int lowest(LeaderStep step, ToIntFunction<Program> known) {
         int lowest = Integer.MAX_VALUE;
         for (ReplicaId member : step.members().all()) {
             lowest = Math.min(lowest, known.applyAsInt(reported(step, member)));
@@ -182,7 +177,7 @@ final class LeaderVersions {
         // that stored that entry and reports no format has a built-in state machine, and can serve
         // in the formats that change nothing for it.
         boolean builtIn = known == 0 && log.format(p.match()) == log.format();
-        if (builtIn && log.format() < SteadyTime.FORMAT) return Optional.empty();
+        if (builtIn && !Feature.CLOCK_STEPS.isActive(log.format())) return Optional.empty();
         return Optional.of(
                 p.replica()
                         + " supports data formats up to "

@@ -7,10 +7,10 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SessionLimits;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.format.Feature;
 import java.util.List;
 import java.util.Optional;
 
@@ -119,8 +119,9 @@ public sealed interface Content {
             if (reorders && format == 0) {
                 throw new IllegalArgumentException("only a new data format reorders the state");
             }
-            if (!shape.isEmpty() && format < TypeShape.FORMAT) {
-                throw new IllegalArgumentException("a shape needs data format " + TypeShape.FORMAT);
+            if (!shape.isEmpty() && !Feature.SHAPES.isActive(format)) {
+                throw new IllegalArgumentException(
+                        "a shape needs data format " + Feature.SHAPES.format());
             }
         }
 
@@ -142,8 +143,8 @@ public sealed interface Content {
 
     /**
      * A step of the replicated clock: that much of the time since the previous entry did not
-     * elapse. The entry's stamp includes the step, so steady time does not jump. Only from {@link
-     * SteadyTime#FORMAT} on.
+     * elapse. The entry's stamp includes the step, so steady time does not jump. Needs {@link
+     * Feature#CLOCK_STEPS}.
      */
     record ClockStep(long millis) implements Content {
         public ClockStep {

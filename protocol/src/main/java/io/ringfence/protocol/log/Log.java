@@ -9,6 +9,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -385,7 +386,8 @@ public final class Log {
     }
 
     private static void checkStep(int format, long advanceMillis, Content.ClockStep step) {
-        Invariants.check(format >= SteadyTime.FORMAT, "a step needs its data format", format, step);
+        Invariants.check(
+                Feature.CLOCK_STEPS.isActive(format), "a step needs its data format", format, step);
         Invariants.check(
                 step.millis() <= advanceMillis,
                 "steady time never falls along a log",

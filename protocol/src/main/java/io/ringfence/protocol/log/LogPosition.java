@@ -6,6 +6,7 @@ import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ public record LogPosition(
         if (format < 0 || (format > 0 && version == 0)) {
             throw new IllegalArgumentException("invalid data format at " + id + ": " + format);
         }
-        long stepsMax = format < SteadyTime.FORMAT ? 0 : stampMillis;
+        long stepsMax = Feature.CLOCK_STEPS.isActive(format) ? stampMillis : 0;
         if (stepsMillis < 0 || stepsMillis > stepsMax) {
             throw new IllegalArgumentException(
                     "invalid sum of clock steps at " + id + ": " + stepsMillis + " ms");

@@ -1,7 +1,7 @@
 package io.ringfence.protocol.message;
 
 import io.ringfence.protocol.Fingerprint;
-import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
 import java.util.List;
@@ -38,7 +38,7 @@ public record Report(
      * a replica leaves the shape out, and the leader puts it back.
      */
     public Report shapedBy(Log log) {
-        if (snapshot.isEmpty() || snapshot.get().position().format() < TypeShape.FORMAT) {
+        if (snapshot.isEmpty() || !Feature.SHAPES.isActive(snapshot.get().position().format())) {
             return this;
         }
         Optional<Snapshot> shaped = snapshot.map(s -> s.with(log.shape(s.index())));

@@ -87,16 +87,10 @@ record IncomingSnapshot(
 
     /** Records how many chunks, from the first on, are already stored. */
     IncomingSnapshot found(int chunks) {
-        return new IncomingSnapshot(
-                snapshot,
-                source,
-                chunks >= snapshot.chunks() ? Stage.CHECKING : Stage.FETCHING,
-                Math.min(chunks, snapshot.chunks()),
-                ahead,
-                asked,
-                storing,
-                movedAtMillis,
-                trouble);
+        return IncomingSnapshotBuilder.builder(this)
+                .stage(chunks >= snapshot.chunks() ? Stage.CHECKING : Stage.FETCHING)
+                .stored(Math.min(chunks, snapshot.chunks()))
+                .build();
     }
 
     /** The chunks to request next, so that at most {@code inFlightMax} are in flight. */

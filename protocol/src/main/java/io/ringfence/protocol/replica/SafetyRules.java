@@ -19,11 +19,11 @@ import io.ringfence.protocol.Round;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.Standing;
-import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TermFence;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.Log;
@@ -379,7 +379,7 @@ public class SafetyRules {
 
     /** A step is not elapsed time. Earlier data formats cannot record the difference. */
     public boolean recordsSteps(Log log) {
-        return log.format() >= SteadyTime.FORMAT;
+        return Feature.CLOCK_STEPS.isActive(log.format());
     }
 
     /** The match index of a new stream: the replica's last entry, if the leader has it. */

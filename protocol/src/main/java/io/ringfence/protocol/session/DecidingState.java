@@ -15,6 +15,7 @@ import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.Sent;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
@@ -169,15 +170,9 @@ public record DecidingState<S>(
                         .map(why -> EntryEffects.NONE.sending(List.of(Sent.parked(payload, why))))
                         .orElse(decision.effects())
                         .acknowledging(new Acknowledgement(inbox, envelope.id(), true));
-        Content.Decided content =
-                new Content.Decided(
-                        decision.events(),
-                        Envelope.receipt(envelope.id()),
-                        Optional.empty(),
-                        Optional.empty(),
-                        recorded(result),
-                        metadata,
-                        commandType(decision));
+        EncodedDecision<S> receipt =
+                decision.withOutcome(Envelope.receipt(envelope.id()), Optional.empty());
+        Content.Decided content = content(receipt, Optional.empty(), result, metadata);
         return appended(message.id(), message.stampMillis(), content, decision, sessions);
     }
 
@@ -188,8 +183,8 @@ public record DecidingState<S>(
      */
     public Optional<String> messageRefusal(EntryEffects decided, boolean waits) {
         if (decided.sent().isEmpty()) return Optional.empty();
-        if (format < EntryEffects.TRACKING_FORMAT) {
-            return Optional.of("messages need data format " + EntryEffects.TRACKING_FORMAT);
+        if (!Feature.MESSAGES.isActive(format)) {
+            return Optional.of("messages need data format " + Feature.MESSAGES.format());
         }
         return waits ? machine.limits().messageRefusal(effects, decided.sent()) : Optional.empty();
     }
@@ -247,22 +242,19 @@ public record DecidingState<S>(
             Sessions admitted,
             Optional<InSession> session) {
         if (decision.awaitsUpgrade()) return new Prepared(command, this, decision.refusal());
-        Content.Decided content =
-                new Content.Decided(
-                        decision.events(),
-                        decision.reply(),
-                        decision.refusal(),
-                        session,
-                        recorded(decision.effects()),
-                        ((Content.Command) command.content()).metadata(),
-                        commandType(decision));
+        Metadata metadata = command.metadata();
+        Content.Decided content = content(decision, session, decision.effects(), metadata);
         Remembered what = Remembered.of(command.id(), content);
         Sessions after = session.map(s -> admitted.remember(s, what)).orElse(admitted);
         return appended(command.id(), command.stampMillis(), content, decision, after);
     }
 
-    private String commandType(EncodedDecision<S> decision) {
-        return format < Metadata.FORMAT ? "" : decision.commandType();
+    /** The entry of a decision on a command, as the active data format records it. */
+    private Content.Decided content(
+            EncodedDecision<S> made, Optional<InSession> session, EntryEffects all, Metadata with) {
+        String type = Feature.METADATA.isActive(format) ? made.commandType() : "";
+        return new Content.Decided(
+                made.events(), made.reply(), made.refusal(), session, recorded(all), with, type);
     }
 
     private EntryEffects recorded(EntryEffects decided) {
@@ -407,16 +399,8 @@ public record DecidingState<S>(
                             ? Rejection.Overloaded.ofUpgrade(why)
                             : new Rejection.Failed(why));
         }
-        EntryEffects result = recorded(decision.effects().acknowledging(acknowledgement));
-        Content.Decided content =
-                new Content.Decided(
-                        decision.events(),
-                        Payload.EMPTY,
-                        Optional.empty(),
-                        Optional.empty(),
-                        result,
-                        metadata,
-                        commandType(decision));
+        EntryEffects result = decision.effects().acknowledging(acknowledgement);
+        Content.Decided content = content(decision, Optional.empty(), result, metadata);
         return new Acknowledged.Accepted(appended(id, stampMillis, content, decision, sessions));
     }
 
@@ -432,15 +416,7 @@ public record DecidingState<S>(
      * their types, so one that cannot be decoded is wrong, and not early.
      */
     private EncodedDecision<S> withoutReply(EncodedDecision<S> made) {
-        return new EncodedDecision<>(
-                made.events(),
-                Payload.EMPTY,
-                made.refusal(),
-                made.after(),
-                made.decoded(),
-                made.effects(),
-                made.commandType(),
-                false);
+        return made.withOutcome(Payload.EMPTY, made.refusal());
     }
 
     private EncodedDecision<S> withoutEvents(EntryEffects decided) {

@@ -10,6 +10,7 @@ import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.message.Local;
@@ -48,7 +49,7 @@ final class SimEffects {
             EncodedDecision<EntryId> plain = SimDecisions.decide(state, command, version, format);
             // The session client would treat a rejection as a lost response.
             boolean inSession = ((Content.Command) command.content()).session().isPresent();
-            if (plain.refusal().isPresent() || (inSession && format < EntryEffects.FORMAT)) {
+            if (plain.refusal().isPresent() || (inSession && format < Feature.EFFECTS.format())) {
                 return plain;
             }
             EntryEffects effects =
@@ -83,7 +84,7 @@ final class SimEffects {
 
         private static List<String> outboxes(EntryId id, int format) {
             if (dice(id, 3) == 0) return List.of(OUTBOX);
-            return dice(id, 3) == 1 && format >= EntryEffects.TRACKING_FORMAT
+            return dice(id, 3) == 1 && format >= Feature.TRACKING.format()
                     ? List.of(SimDeadLetters.OUTBOX)
                     : List.of();
         }

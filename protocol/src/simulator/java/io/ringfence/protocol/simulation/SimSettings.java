@@ -5,7 +5,7 @@ import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.SteadyTime;
-import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.log.SpeculativeState;
@@ -172,7 +172,9 @@ record SimSettings(
     /** The versions that each replica reports to its leader. */
     Program program() {
         if (steps) return new Program(false, 1, SteadyTime.FORMAT);
-        return decides ? new Program(false, 1, effects ? EntryEffects.FORMAT : 1) : Program.VOTER;
+        return decides
+                ? new Program(false, 1, effects ? Feature.EFFECTS.format() : 1)
+                : Program.VOTER;
     }
 
     /** Every leader starts with the speculative state {@code plain}, unless it decides. */

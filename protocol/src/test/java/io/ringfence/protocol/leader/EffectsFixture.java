@@ -19,6 +19,7 @@ import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.Sent;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
@@ -40,7 +41,7 @@ import java.util.Optional;
  * command and each timer has one event, which names it; {@code publish out 3 times} has three.
  */
 final class EffectsFixture {
-    static final Program KNOWS = new Program(false, 1, EntryEffects.FORMAT);
+    static final Program KNOWS = new Program(false, 1, Feature.EFFECTS.format());
 
     /** The third event fills an outbox. */
     private static final int OUTBOX_BYTES = 700;
@@ -164,7 +165,7 @@ final class EffectsFixture {
 
     /** A leader in the data format that messages need. */
     static EffectsFixture ofPartition(EffectsLimits limits) {
-        Program all = new Program(false, 1, EntryEffects.TRACKING_FORMAT);
+        Program all = new Program(false, 1, Feature.TRACKING.format());
         return new EffectsFixture(all, all, state(true, limits, all.format()));
     }
 

@@ -7,6 +7,7 @@ import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.Sent;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.EffectsLimits;
@@ -89,7 +90,7 @@ final class SimMessageMachine implements SimDecisions.Machine {
     private EncodedDecision<EntryId> start(
             EntryId state, EntryId id, long stampMillis, SplittableRandom dice, int format) {
         EntryEffects effects;
-        if (cluster.traffic == Traffic.NONE || format < EntryEffects.TRACKING_FORMAT) {
+        if (cluster.traffic == Traffic.NONE || format < Feature.TRACKING.format()) {
             effects = EntryEffects.NONE;
         } else if (dice.nextInt(8) == 0) {
             ScheduledTimer timer =

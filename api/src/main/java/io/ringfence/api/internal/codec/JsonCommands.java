@@ -2,7 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import io.ringfence.api.Codec;
 import io.ringfence.protocol.Payload;
-import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.format.Feature;
 import java.util.Arrays;
 
 /**
@@ -38,7 +38,8 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply, boolean
     }
 
     public JsonCommands<C, R> in(int format) {
-        return new JsonCommands<>(command.in(format), reply.in(format), format >= TypeShape.FORMAT);
+        return new JsonCommands<>(
+                command.in(format), reply.in(format), Feature.SHAPES.isActive(format));
     }
 
     @Override

@@ -21,7 +21,7 @@ public record JsonEvents<E>(JsonType<E> event) implements EventCodec<E> {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "data format "
-                            + DataFormat.FIRST
+                            + JsonFormat.FIRST
                             + ", which is active until all members are upgraded, cannot store the"
                             + " event: "
                             + e.getMessage(),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.Order;
+import io.ringfence.protocol.format.Feature;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.lang.ref.Reference;
@@ -98,7 +99,7 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
         if (large == null || !large.belongTo(value)) {
             boolean keepsOrder = !state.isFirstFormat();
             large = new LargeContainers(value, keepsOrder, OutputStream.nullOutputStream());
-            state.in(DataFormat.CURRENT).write(value, large, large);
+            state.in(Feature.ORDERED_JSON.format()).write(value, large, large);
         }
         try (CallAttribute<LargeContainers> attribute = new CallAttribute<>(large)) {
             ObjectReader comparing = state.reader().withAttribute(LargeContainers.class, attribute);
@@ -106,9 +107,9 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
         }
     }
 
-    /** See {@link DataFormat#upgraded}. */
+    /** See {@link JsonFormat#upgraded}. */
     S upgraded(S value) {
-        JsonType<S> first = state.in(DataFormat.FIRST);
+        JsonType<S> first = state.in(JsonFormat.FIRST);
         try {
             if (!hasOrder(value)) return value;
             S restored = first.read(first.write(value));
@@ -128,7 +129,8 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
                     if (keyed && Order.isDefined(container)) found.set(true);
                     return null;
                 };
-        state.in(DataFormat.CURRENT).write(value, OutputStream.nullOutputStream(), observer);
+        state.in(Feature.ORDERED_JSON.format())
+                .write(value, OutputStream.nullOutputStream(), observer);
         return found.get();
     }
 }

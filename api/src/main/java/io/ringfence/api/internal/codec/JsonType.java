@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.ReadBackFailure;
 import io.ringfence.api.internal.values.ValueText;
+import io.ringfence.protocol.format.Feature;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +77,7 @@ public final class JsonType<T> {
     }
 
     JsonType<T> in(int format) {
-        boolean wanted = format == DataFormat.FIRST;
+        boolean wanted = !Feature.ORDERED_JSON.isActive(format);
         return wanted == first ? this : new JsonType<>(mappers, form, declared, wanted, missing);
     }
 
@@ -112,7 +113,7 @@ public final class JsonType<T> {
     /** Whether a value can contain a Kotlin class. */
     boolean hasKotlin() {
         if (ofKotlin == null) {
-            ofKotlin = !ShapeWalk.kotlinFieldsOf(in(DataFormat.CURRENT)).isEmpty();
+            ofKotlin = !ShapeWalk.kotlinFieldsOf(in(Feature.ORDERED_JSON.format())).isEmpty();
         }
         return ofKotlin;
     }
@@ -312,7 +313,8 @@ public final class JsonType<T> {
      * releases, equal values may have different JSON.
      */
     int shape() {
-        String format = first ? "" : "format " + DataFormat.CURRENT + mappers.moduleNames();
+        String format =
+                first ? "" : "format " + Feature.ORDERED_JSON.format() + mappers.moduleNames();
         return new JsonShape(mapper().getSerializationConfig(), format).of(type());
     }
 

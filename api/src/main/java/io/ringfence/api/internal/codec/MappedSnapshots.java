@@ -10,16 +10,16 @@ public record MappedSnapshots<S, T>(
         SnapshotCodec<T> codec, Function<S, T> stored, Function<T, S> derived)
         implements SnapshotCodec<S> {
     MappedSnapshots<S, T> in(int format) {
-        return new MappedSnapshots<>(DataFormat.in(format, codec), stored, derived);
+        return new MappedSnapshots<>(JsonFormat.in(format, codec), stored, derived);
     }
 
     MappedSnapshots<S, T> with(Supplier<MissingFields> defaults) {
-        return new MappedSnapshots<>(DataFormat.with(defaults, codec), stored, derived);
+        return new MappedSnapshots<>(JsonFormat.with(defaults, codec), stored, derived);
     }
 
-    /** See {@link DataFormat#upgraded}. */
+    /** See {@link JsonFormat#upgraded}. */
     S upgraded(S empty, S state) {
-        return derived.apply(DataFormat.upgraded(codec, stored.apply(empty), stored.apply(state)));
+        return derived.apply(JsonFormat.upgraded(codec, stored.apply(empty), stored.apply(state)));
     }
 
     @Override

@@ -1,6 +1,6 @@
 /**
  * Internal: the default JSON codecs, and the checks that a value is read back as it was written.
- * {@code DataFormat}, {@code Difference} and {@code TypeCheck} apply to all codecs, and load
+ * {@code JsonFormat}, {@code Difference} and {@code TypeCheck} apply to all codecs, and load
  * Jackson only for JSON codecs.
  */
 package io.ringfence.api.internal.codec;

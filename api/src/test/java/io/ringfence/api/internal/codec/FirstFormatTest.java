@@ -44,25 +44,25 @@ class FirstFormatTest {
     }
 
     private static <T> T read(TypeReference<T> type, String json) {
-        return json(type).in(DataFormat.FIRST).read(bytes(json));
+        return json(type).in(JsonFormat.FIRST).read(bytes(json));
     }
 
     @Test
     void snapshotsAndRepliesKeepTheirBytesAndTheirVersion() {
         SnapshotCodec<Held> current = JsonCodec.snapshots(Held.class);
-        SnapshotCodec<Held> first = DataFormat.in(DataFormat.FIRST, current);
+        SnapshotCodec<Held> first = JsonFormat.in(JsonFormat.FIRST, current);
         String expected = "{'names':['zoe','al'],'none':[],'prices':{'al':1.5,'zoe':1.5}}";
         assertThat(text(first.encode(held("zoe", "al")).next())).isEqualTo(expected);
         assertThat(first.version()).isEqualTo(1441624393).isNotEqualTo(current.version());
         Codec<Held, Held> codec =
-                MachineFormats.in(DataFormat.FIRST, JsonCodec.of(Held.class, Held.class));
+                MachineFormats.in(JsonFormat.FIRST, JsonCodec.of(Held.class, Held.class));
         assertThat(text(codec.encodeReply(held("zoe", "al"), 1))).isEqualTo(expected);
     }
 
     @Test
     void aCommandInTheLogIsReadOrFailsAsInEarlierBuilds() {
         Codec<Held, Long> codec =
-                MachineFormats.in(DataFormat.FIRST, JsonCodec.of(Held.class, Long.class));
+                MachineFormats.in(JsonFormat.FIRST, JsonCodec.of(Held.class, Long.class));
         assertThat(codec.decodeCommand(bytes("{'names':['zoe','al']}")).names())
                 .isExactlyInstanceOf(HashSet.class);
         assertThatThrownBy(() -> codec.decodeCommand(bytes("{'count':[]}")))
@@ -74,7 +74,7 @@ class FirstFormatTest {
     @Test
     void anEventThatEarlierBuildsCannotReadIsNotWritten() {
         EventCodec<BigDecimal> events =
-                DataFormat.in(DataFormat.FIRST, JsonCodec.events(BigDecimal.class));
+                JsonFormat.in(JsonFormat.FIRST, JsonCodec.events(BigDecimal.class));
         BigDecimal sum = BigDecimal.ONE.add(new BigDecimal("1E+2000"));
         assertThatThrownBy(() -> events.encode(sum))
                 .hasMessageContaining("until all members are upgraded");
@@ -119,19 +119,19 @@ class FirstFormatTest {
     @Test
     void replicasThatRestoredDifferentSnapshotsLeaveTheFormatWithEqualBytes() {
         var machine = new EventSourcedMachine<>(new Shop(held()));
-        SnapshotCodec<Held> first = DataFormat.in(DataFormat.FIRST, machine.snapshots());
+        SnapshotCodec<Held> first = JsonFormat.in(JsonFormat.FIRST, machine.snapshots());
         Held live = held("zoe", "al", "max");
         Held restored = first.decode(first.encode(live));
         Function<Held, String> json = state -> text(machine.snapshots().encode(state).next());
         assertThat(json.apply(restored)).isNotEqualTo(json.apply(live));
-        assertThat(json.apply(DataFormat.upgraded(machine, restored)))
-                .isEqualTo(json.apply(DataFormat.upgraded(machine, live)));
+        assertThat(json.apply(JsonFormat.upgraded(machine, restored)))
+                .isEqualTo(json.apply(JsonFormat.upgraded(machine, live)));
     }
 
     @Test
     void aNewGroupKeepsTheOrderOfItsEmptyState() {
         var machine = new EventSourcedMachine<>(new Shop(held("zoe", "al")));
-        assertThat(DataFormat.upgraded(machine, held("zoe", "al")).prices().keySet())
+        assertThat(JsonFormat.upgraded(machine, held("zoe", "al")).prices().keySet())
                 .containsExactly("zoe", "al");
     }
 }

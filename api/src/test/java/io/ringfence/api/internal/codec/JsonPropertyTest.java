@@ -62,7 +62,7 @@ class JsonPropertyTest {
         assertThat(text(type.write(read))).isEqualTo(text(bytes));
         JsonSnapshots<Object> snapshots = new JsonSnapshots<>(type);
         snapshots.verify(value, snapshots.encode(value));
-        if (drawn.supported()) isReadAsByEarlierBuilds(type.in(DataFormat.FIRST), type, value);
+        if (drawn.supported()) isReadAsByEarlierBuilds(type.in(JsonFormat.FIRST), type, value);
         return true;
     }
 

@@ -95,7 +95,7 @@ class JsonSnapshotsTest {
 
     @Test
     void theFirstFormatIsVerifiedWithoutACopyAndWithoutItsOrder() {
-        var codec = new JsonSnapshots<>(json(new TypeReference<Seen>() {})).in(DataFormat.FIRST);
+        var codec = new JsonSnapshots<>(json(new TypeReference<Seen>() {})).in(JsonFormat.FIRST);
         Map<String, Integer> counts = new LinkedHashMap<>();
         texts(10_000).forEach(text -> counts.put(text, 1));
         Seen state = new Seen(counts);

@@ -6,21 +6,12 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.values.Difference;
 import java.util.function.Supplier;
 
-/**
- * The data formats of the default JSON. The log says which one is active, so that all replicas
- * write and read the same bytes in a rolling upgrade. A user's own codec has only one format.
- */
-public final class DataFormat {
+/** Converts the default JSON codecs to a data format. A user's own codec has only one format. */
+public final class JsonFormat {
     /** The format of groups in which no other has been activated. */
     public static final int FIRST = 0;
 
-    /**
-     * The newest format of the JSON. Formats 2 to 4 add kinds of entries, and have the same JSON,
-     * except for the replies of Kotlin in format 4.
-     */
-    public static final int CURRENT = 1;
-
-    private DataFormat() {}
+    private JsonFormat() {}
 
     public static <E> EventCodec<E> in(int format, EventCodec<E> codec) {
         return codec instanceof JsonEvents<E> json ? json.in(format) : codec;

@@ -1,0 +1,43 @@
+package io.ringfence.protocol.format;
+
+/** What each data format adds, in order. The log says which format is active (ADR 0049). */
+public enum Feature {
+    /** The default JSON keeps the order of maps and sets. */
+    ORDERED_JSON(1),
+    /** Sessions store the same text of a failure on every JVM. A null state is a failure. */
+    FAILURE_TEXTS(1),
+    /** Entries have timers and outboxes (ADR 0056). */
+    EFFECTS(2),
+    /** The log records steps of the clock, which no longer count as elapsed (ADR 0058). */
+    CLOCK_STEPS(3),
+    /** Entries have origins, and say what a read model has written (ADR 0060). */
+    TRACKING(3),
+    /** Entries have the metadata and the type of their command (ADR 0064). */
+    METADATA(3),
+    /** Acknowledgements select single events and dead letters (ADR 0065). */
+    DEAD_LETTERS(3),
+    /** Partitions send commands to each other (ADR 0069). */
+    MESSAGES(3),
+    /** The digest of entries is a CRC, because SHA-256 takes a twentieth of a write's time. */
+    CHECKSUMS(3),
+    /** The log has the shape of the types (ADR 0072), and Kotlin's replies change their JSON. */
+    SHAPES(4);
+
+    /** The newest data format that this build knows. */
+    public static final int HIGHEST_FORMAT = values()[values().length - 1].format;
+
+    private final int format;
+
+    Feature(int format) {
+        this.format = format;
+    }
+
+    /** The first data format that has this feature. */
+    public int format() {
+        return format;
+    }
+
+    public boolean isActive(int activeFormat) {
+        return activeFormat >= format;
+    }
+}
