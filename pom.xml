@@ -391,6 +391,8 @@
                             <groupId>org.apache.maven.plugins</groupId>
                             <artifactId>maven-compiler-plugin</artifactId>
                             <configuration>
+                                <!-- As a plugin of javac, Error Prone would be loaded and warmed up again for each source directory. -->
+                                <compilerId>javac-with-errorprone</compilerId>
                                 <compilerArgs combine.children="append">
                                     <!--
                                         Error Prone, for main and test code. Off are: what the formatter and the documentation decide (MissingSummary, InvalidParam, BadImport), what asks
@@ -398,18 +400,33 @@
                                         compared (ArrayRecordComponent), Akka's Terminated has an untyped reference (EqualsIncompatibleType), addresses are configured explicitly (AddressSelection), a callback that ends
                                         a chain has no waiter (FutureReturnValueIgnored), the JDK is 17 (SystemConsoleNull), and "hidden" is a standard tag (InvalidBlockTag).
                                     -->
-                                    <arg>-XDcompilePolicy=simple</arg>
-                                    <arg>--should-stop=ifError=FLOW</arg>
-                                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:InvalidBlockTag:OFF -Xep:BadImport:OFF -Xep:StringSplitter:OFF -Xep:ImmutableEnumChecker:OFF -Xep:ArrayRecordComponent:OFF -Xep:AddressSelection:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:SystemConsoleNull:OFF -Xep:EqualsIncompatibleType:OFF</arg>
+                                    <arg>-XepExcludedPaths:.*/generated-sources/.*</arg>
+                                    <arg>-Xep:MissingSummary:OFF</arg>
+                                    <arg>-Xep:InvalidParam:OFF</arg>
+                                    <arg>-Xep:InvalidBlockTag:OFF</arg>
+                                    <arg>-Xep:BadImport:OFF</arg>
+                                    <arg>-Xep:StringSplitter:OFF</arg>
+                                    <arg>-Xep:ImmutableEnumChecker:OFF</arg>
+                                    <arg>-Xep:ArrayRecordComponent:OFF</arg>
+                                    <arg>-Xep:AddressSelection:OFF</arg>
+                                    <arg>-Xep:FutureReturnValueIgnored:OFF</arg>
+                                    <arg>-Xep:SystemConsoleNull:OFF</arg>
+                                    <arg>-Xep:EqualsIncompatibleType:OFF</arg>
                                 </compilerArgs>
-                                <annotationProcessorPaths>
-                                    <path>
-                                        <groupId>com.google.errorprone</groupId>
-                                        <artifactId>error_prone_core</artifactId>
-                                        <version>${error-prone.version}</version>
-                                    </path>
-                                </annotationProcessorPaths>
                             </configuration>
+                            <dependencies>
+                                <dependency>
+                                    <groupId>org.codehaus.plexus</groupId>
+                                    <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                                    <!-- Maven 3.8 cannot load later ones. -->
+                                    <version>2.15.0</version>
+                                </dependency>
+                                <dependency>
+                                    <groupId>com.google.errorprone</groupId>
+                                    <artifactId>error_prone_core</artifactId>
+                                    <version>${error-prone.version}</version>
+                                </dependency>
+                            </dependencies>
                         </plugin>
                     </plugins>
                 </pluginManagement>

@@ -32,6 +32,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
                 <configuration>
+                    <compilerId>javac</compilerId>
                     <compilerArgs combine.self="override">
                         <!-- Classes of other systems bear annotations that these do not bring. -->
                         <arg>-Xlint:all,-classfile</arg>
