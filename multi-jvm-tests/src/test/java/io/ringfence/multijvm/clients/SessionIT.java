@@ -3,8 +3,10 @@ package io.ringfence.multijvm.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
@@ -72,8 +74,7 @@ class SessionIT {
         for (int kills = 1; kills <= KILLS_MAX; kills++) {
             load.awaitMore(100, WRITING);
             ReplicaView leader = cluster.awaitLeader(TestCluster.FAILOVER);
-            cluster.kill(leader.replica());
-            long killed = System.nanoTime();
+            long killed = killWithEntriesInFlight(cluster, cluster.node(leader.replica()));
             cluster.awaitLeaderAbove(leader.servingEpoch(), TestCluster.FAILOVER);
             load.awaitMore(CLIENTS, WRITING);
             Optional<Map.Entry<Ticket, Attempt>> found =
@@ -87,6 +88,20 @@ class SessionIT {
             cluster.awaitBack(leader.replica(), TestCluster.FORMING);
         }
         throw new AssertionError("no write was done and not told in " + KILLS_MAX + " kills");
+    }
+
+    /** The followers find the entries in their sockets, and the leader cannot respond to them. */
+    private static long killWithEntriesInFlight(TestCluster cluster, Node leader) {
+        List<Node> followers = cluster.others(leader.replica());
+        followers.forEach(Node::pause);
+        // A leader that has just lost its quorum appends nothing. The caller then tries again.
+        Await.holds(
+                Duration.ofSeconds(1),
+                () -> leader.view().filter(v -> v.lastIndex() > v.commitIndex()).isPresent());
+        leader.kill();
+        long killedNanos = System.nanoTime();
+        followers.forEach(Node::resume);
+        return killedNanos;
     }
 
     private static Answer<Written> again(TestCluster cluster, Map.Entry<Ticket, Attempt> repeated) {
