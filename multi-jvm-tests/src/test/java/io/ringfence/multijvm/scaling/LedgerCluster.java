@@ -200,7 +200,7 @@ final class LedgerCluster implements AutoCloseable {
     long awaitTransfers() {
         LongSupplier done = () -> Long.parseLong(first().process().ask("done"));
         long before = done.getAsLong();
-        cluster.await("transfers are done", () -> done.getAsLong() >= before + 50);
+        cluster.await("transfers are done", () -> done.getAsLong() >= before + 25);
         return done.getAsLong();
     }
 

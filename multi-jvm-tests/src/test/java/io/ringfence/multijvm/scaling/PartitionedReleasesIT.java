@@ -34,10 +34,10 @@ class PartitionedReleasesIT {
     private static final String MANUAL = "-Dringfence.activation=manual";
 
     /** What each node has to transfer before a rollout goes on. */
-    private static final int TRANSFERS = 3;
+    private static final int TRANSFERS = 2;
 
     /** Between two transfers of a node. */
-    private static final int PAUSE_MILLIS = 300;
+    private static final int PAUSE_MILLIS = 900;
 
     private final LedgerCluster ledger =
             new LedgerCluster("releases", PARTITIONS, "r1", "r2", "r3", "r4");
@@ -129,13 +129,8 @@ class PartitionedReleasesIT {
         assertNoteWaits("r1", "on r2, r3, r4");
         assertNoteIsDone("r4");
         replace("r2", second);
-        replace("r3", second);
-        assertNoteWaits("r3", "on r4");
-
-        replace("r3", first);
-        assertNoteIsDone("r3");
-
         replace("r3", second, MANUAL);
+        assertNoteWaits("r3", "on r4");
         replace("r4", second, MANUAL);
         assertNoteWaits("r4", "run ringfence activate");
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Partitions move under transfers, while the nodes of the moves are killed and paused. */
 class ScalingIT {
     private static final int CLIENTS = 8;
-    private static final int PAUSE_MILLIS = 100;
+    private static final int PAUSE_MILLIS = 500;
 
     @TempDir Path backups;
     private LedgerCluster ledger;
