@@ -16,8 +16,11 @@
         <!-- The tags of the multi-JVM tests to run, and to leave out. The default tests the main guarantees. -->
         <stories>promise</stories>
         <stories.excluded>soak</stories.excluded>
-        <!-- Whether two tests run at a time. What they measure is then slower than on a machine of their own. -->
+        <!-- Whether several classes run at a time, and how many. What they measure is then slower than on a machine of their own. -->
         <stories.parallel>false</stories.parallel>
+        <stories.parallelism>2</stories.parallelism>
+        <!-- Whether a load slows down while its test waits for something else: see Workers. -->
+        <loads.relaxed>false</loads.relaxed>
         <!-- This module has only tests, so there is no artifact to install or deploy. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
@@ -105,6 +108,9 @@
                             <groups>${stories}</groups>
                             <systemPropertyVariables>
                                 <junit.jupiter.execution.parallel.enabled>${stories.parallel}</junit.jupiter.execution.parallel.enabled>
+                                <junit.jupiter.execution.parallel.config.fixed.parallelism>${stories.parallelism}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+                                <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${stories.parallelism}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+                                <loads.relaxed>${loads.relaxed}</loads.relaxed>
                                 <ringfence.jar>${project.basedir}/../node/target/ringfence.jar</ringfence.jar>
                                 <!-- The test of the tutorial builds a separate Maven project. -->
                                 <maven.home>${maven.home}</maven.home>
@@ -148,6 +154,8 @@
             <properties>
                 <stories/>
                 <stories.excluded>promise,release,soak</stories.excluded>
+                <stories.parallelism>3</stories.parallelism>
+                <loads.relaxed>true</loads.relaxed>
                 <stories.parallel>true</stories.parallel>
             </properties>
         </profile>

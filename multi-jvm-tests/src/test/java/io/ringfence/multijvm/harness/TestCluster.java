@@ -306,7 +306,11 @@ public final class TestCluster implements AutoCloseable {
 
     /** The replica that reports leading and serving; of several, that with the highest epoch. */
     public Optional<ReplicaView> leader() {
-        return views().stream()
+        return leaderAmong(views());
+    }
+
+    private static Optional<ReplicaView> leaderAmong(List<ReplicaView> views) {
+        return views.stream()
                 .filter(ReplicaView::leads)
                 .max(Comparator.comparingLong(ReplicaView::servingEpoch));
     }
@@ -386,7 +390,8 @@ public final class TestCluster implements AutoCloseable {
 
     private Optional<ReplicaView> levelLeader() {
         List<ReplicaView> all = views();
-        return leader().filter(l -> all.size() == nodes.size())
+        return leaderAmong(all)
+                .filter(l -> all.size() == nodes.size())
                 .filter(l -> all.stream().allMatch(v -> v.isInSyncWith(l) && !v.isRecovering()))
                 .filter(l -> all.stream().allMatch(v -> v.servingEpoch() == l.servingEpoch()));
     }

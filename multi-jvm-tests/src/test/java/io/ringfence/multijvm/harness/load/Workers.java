@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -14,10 +15,26 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/** The threads of a load: their pace, their stop, and the first failure among them. */
+/**
+ * The threads of a load: their pace, their stop, and the first failure among them.
+ *
+ * <p>With {@code -Dloads.relaxed=true} a load has its full pace only while its test waits for any
+ * load, and for a moment afterwards, which is when tests inject their faults. Otherwise the load
+ * would take most of the CPU time while the test waits for a JVM to start, or for a timeout.
+ */
 public final class Workers implements AutoCloseable {
     /** Longer than any load retries a request. */
     private static final Duration STOP = TestCluster.FORMING.plusSeconds(10);
+
+    private static final boolean RELAXED = Boolean.getBoolean("loads.relaxed");
+    private static final Duration FULL_PACE_AFTER_A_WAIT = Duration.ofSeconds(1);
+
+    /** A relaxed worker uses one of this many intervals. */
+    private static final int RELAXED_INTERVALS = 6;
+
+    /** When the test on this thread last waited for one of its loads. */
+    private static final ThreadLocal<AtomicLong> AWAITED_NANOS =
+            ThreadLocal.withInitial(AtomicLong::new);
 
     /** One step of a worker. */
     public interface Turn {
@@ -27,6 +44,7 @@ public final class Workers implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final AtomicLong awaitedNanos = AWAITED_NANOS.get();
 
     /** Runs the work once for each worker, concurrently, and fails if a worker fails. */
     public static void runOnce(int count, IntConsumer work) {
@@ -43,6 +61,7 @@ public final class Workers implements AutoCloseable {
     public void start(int count, Duration interval, Turn turn) {
         long intervalNanos = interval.toNanos();
         long begunNanos = System.nanoTime();
+        awaitedNanos.set(begunNanos);
         for (int i = 0; i < count; i++) {
             int worker = i;
             long firstNanos = begunNanos + intervalNanos * worker / count;
@@ -52,14 +71,22 @@ public final class Workers implements AutoCloseable {
 
     private void repeat(int worker, long firstNanos, long intervalNanos, Turn turn) {
         long next = firstNanos;
-        for (int number = 0; ; number++) {
+        int number = 0;
+        for (int interval = worker; ; interval++) {
             while (next - System.nanoTime() > 0) LockSupport.parkNanos(next - System.nanoTime());
             if (isStopped()) return;
-            turn.take(worker, number);
+            if (hasFullPace() || interval % RELAXED_INTERVALS == 0) {
+                turn.take(worker, number++);
+            }
             // Workers that were blocked together keep their own slots, or the load would come in
             // bursts.
             next += intervalNanos * Math.max(1, (System.nanoTime() - next) / intervalNanos);
         }
+    }
+
+    private boolean hasFullPace() {
+        return !RELAXED
+                || System.nanoTime() - awaitedNanos.get() < FULL_PACE_AFTER_A_WAIT.toNanos();
     }
 
     /** Runs the work on another thread, unless the load has stopped. */
@@ -95,7 +122,13 @@ public final class Workers implements AutoCloseable {
     /** Waits for the condition, and fails as soon as a worker fails. */
     public void await(
             TestCluster cluster, String what, Duration atMost, BooleanSupplier condition) {
-        cluster.await(what, atMost, () -> hasFailed() || condition.getAsBoolean());
+        cluster.await(
+                what,
+                atMost,
+                () -> {
+                    awaitedNanos.set(System.nanoTime());
+                    return hasFailed() || condition.getAsBoolean();
+                });
         check();
     }
 
