@@ -82,7 +82,12 @@ public record SettingsTree(
     public record SizeSetting(long bytes, boolean raised) {
         public static SizeSetting of(Config config, String path) {
             long bytes = config.getBytes(path);
-            Config defaults = ConfigFactory.defaultReference(SizeSetting.class.getClassLoader());
+            ClassLoader loader = SizeSetting.class.getClassLoader();
+            // The cached reference includes the system properties.
+            Config defaults =
+                    ConfigFactory.systemProperties().hasPath(path)
+                            ? ConfigFactory.defaultReferenceUnresolved(loader)
+                            : ConfigFactory.defaultReference(loader);
             return new SizeSetting(bytes, bytes > defaults.getBytes(path));
         }
     }
