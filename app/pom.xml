@@ -101,12 +101,10 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- Most of these tests wait: for servers to start, for pauses to pass. -->
-                    <forkCount>2</forkCount>
                     <systemPropertyVariables>
                         <!-- A busy machine may take its time; the default is 3 s. -->
                         <akka.actor.testkit.typed.single-expect-default>20s</akka.actor.testkit.typed.single-expect-default>
-                        <!-- The first actor system of a JVM starts slowly; the defaults are 5 s and 3 s. -->
+                        <!-- The first actor systems of the JVM start slowly, and at the same time. -->
                         <akka.logger-startup-timeout>60s</akka.logger-startup-timeout>
                         <akka.remote.artery.bind.bind-timeout>60s</akka.remote.artery.bind.bind-timeout>
                     </systemPropertyVariables>

@@ -198,7 +198,7 @@ class ClientCommandsTest extends ServedCommands {
     }
 
     /** Runs a bench of one second beside others, each of which has keys of its own. */
-    private static CompletableFuture<Terminal> bench(String words) {
+    private CompletableFuture<Terminal> bench(String words) {
         String line = "bench " + words + " --seconds 1 --outstanding 4 --keys 10";
         return CompletableFuture.supplyAsync(
                 () -> {

@@ -152,7 +152,7 @@ class CommandProcessTest extends ServedCommands {
         }
     }
 
-    private static void put(String key) {
+    private void put(String key) {
         assertThat(new Terminal().run(group().port(), "put", key, "b")).isZero();
     }
 }

@@ -26,14 +26,14 @@ class FullRegistryTest extends ServedCommands {
         group().assumeHeapPercent(10);
     }
 
-    private static void fill(String... keys) {
+    private void fill(String... keys) {
         for (String key : keys) {
             assertThat(group().put("/v1/registry/" + key, "1").status()).isEqualTo(200);
         }
         group().assumeHeapPercent(CRITICAL_PERCENT);
     }
 
-    private static Answer putInSession(String session, int sequence) {
+    private Answer putInSession(String session, int sequence) {
         return group().put(
                         "/v1/registry/once/" + sequence,
                         "1",

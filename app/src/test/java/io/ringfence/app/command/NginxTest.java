@@ -225,7 +225,7 @@ class NginxTest extends ServedCommands {
     }
 
     /** Passes requests to the node, and closes the connection when the node responds to a write. */
-    private static void loseResponse(ServerSocket losing) {
+    private void loseResponse(ServerSocket losing) {
         for (boolean write = false; !write; ) {
             try (Socket proxy = losing.accept();
                     Socket node = new Socket("127.0.0.1", group().port())) {

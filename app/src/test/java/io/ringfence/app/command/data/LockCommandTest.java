@@ -104,7 +104,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     /** Starts {@code lock} in its own process, so that it can receive signals. */
-    private static ProcessBuilder lock(String... words) {
+    private ProcessBuilder lock(String... words) {
         ProcessBuilder builder = CommandProcess.java(List.of(), "lock");
         builder.command().addAll(List.of(words));
         builder.environment().putAll(Terminal.environment(group().port()));
@@ -112,7 +112,7 @@ class LockCommandTest extends ServedCommands {
     }
 
     /** Waits until the lease is held, and has been renewed. */
-    private static void awaitRenewal(String lease) {
+    private void awaitRenewal(String lease) {
         AtomicLong last = new AtomicLong(Long.MAX_VALUE);
         group().eventually(
                         () -> {
@@ -121,7 +121,7 @@ class LockCommandTest extends ServedCommands {
                         });
     }
 
-    private static long expiresInMillis(String lease) {
+    private long expiresInMillis(String lease) {
         Terminal terminal = new Terminal();
         assertThat(terminal.run(group().port(), "lease", "get", lease)).as(terminal.err()).isZero();
         return Long.parseLong(terminal.out().replaceAll("(?s).* (\\d+) ms\\s*", "$1"));
