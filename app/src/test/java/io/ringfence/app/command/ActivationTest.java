@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator rolls a release out to three nodes with partitions, and activates it. */
+/** An operator rolls a release out to three nodes with partitions, and back, and activates it. */
 @Tag("ci")
 class ActivationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -153,9 +153,18 @@ class ActivationTest {
                 "other release: version 2, .*, on r1, r2, r3",
                 "waiting for ringfence activate. Until then every node can be rolled back");
         await(() -> assertGauges(1, 1));
+        rollsBackAndForth("r2");
         assertThat(post("/groups/counts-1/v1/activate").body()).contains("for all partitions");
 
         activatesAndCanBeRepeated();
+    }
+
+    private void rollsBackAndForth(String node) throws InterruptedException {
+        restart(node, FIRST);
+        awaitStatus("active release: version 1, .*, on " + node, "are waiting for " + node);
+        HostedPartitions<Count, Integer> client = hosts.get(node).partitioned(FIRST);
+        await(() -> assertThat(count(client).orElseGet(any -> 0)).isEqualTo(1));
+        upgrade(node);
     }
 
     private void activatesAndCanBeRepeated() throws IOException, InterruptedException {
@@ -209,9 +218,14 @@ class ActivationTest {
     }
 
     private void upgrade(String node) throws InterruptedException {
+        restart(node, SECOND);
+    }
+
+    private void restart(String node, Group<?, Count, Integer> release)
+            throws InterruptedException {
         await(() -> hosts.values().forEach(host -> assertThat(isReady(host)).isTrue()));
         hosts.remove(node).close();
-        start(node, SECOND);
+        start(node, release);
     }
 
     private static boolean isReady(ReplicaHost<?, ?> host) {

@@ -61,8 +61,8 @@ class PartitionedReleasesIT {
 
     @Test
     @DisplayName(
-            "E5 E12 E13 E14 a group learns its first shape, refuses a release without a field, and"
-                    + " rolls one with a new field and version out and back: no transfer fails")
+            "E12 E13 E14 a group learns its first shape, refuses a release without a field, and"
+                    + " rolls one with a new field and version out: no transfer fails")
     void noReleaseStopsATransfer() throws IOException {
         Path earlierJar = released().jar();
         Path jar = NodeProcess.jar();
@@ -77,7 +77,7 @@ class PartitionedReleasesIT {
             findAccounts();
             upgradeRingfence(first);
             assertRefused("r1", withoutText);
-            rollOutAndBack(first, second);
+            rollOut(second);
             activate();
         } catch (RuntimeException | AssertionError e) {
             throw cluster.withLogs(e);
@@ -123,7 +123,7 @@ class PartitionedReleasesIT {
     }
 
     /** Starts with r1 down, and ends with the second release on all nodes. */
-    private void rollOutAndBack(Application first, Application second) {
+    private void rollOut(Application second) {
         cluster.start("r1", second);
         pause("r1 is upgraded");
         assertNoteWaits("r1", "on r2, r3, r4");
@@ -133,11 +133,6 @@ class PartitionedReleasesIT {
         assertNoteWaits("r3", "on r4");
         replace("r4", second, MANUAL);
         assertNoteWaits("r4", "run ringfence activate");
-
-        replace("r2", first, MANUAL);
-        assertNoteIsDone("r2");
-        replace("r2", second, MANUAL);
-        awaitActive(1, FORMAT);
     }
 
     private void activate() {
