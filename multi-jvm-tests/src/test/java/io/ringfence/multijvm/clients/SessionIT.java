@@ -32,7 +32,6 @@ class SessionIT {
     private static final int CLIENTS = 16;
     private static final int KILLS_MAX = 30;
     private static final int PAST_THE_LOG = 500;
-    private static final int GONE = 410;
     private static final Duration WRITING = Duration.ofMinutes(3);
 
     @RegisterExtension
@@ -40,8 +39,8 @@ class SessionIT {
 
     @Test
     @DisplayName(
-            "C1 C2 a leader is killed before it responds: a write that is retried in its session is"
-                + " applied once, also after a snapshot was installed, until the session expires")
+            "C1 a leader is killed before it responds: a write that is retried in its session is"
+                    + " applied once, also after a snapshot was installed")
     void whatIsSentAgainIsAppliedOnce(TestCluster cluster) {
         Map<Ticket, Attempt> all;
         Map.Entry<Ticket, Attempt> repeated;
@@ -55,17 +54,10 @@ class SessionIT {
         assertThat(tally.errors()).isEmpty();
 
         cluster.killAndWipe("r3");
-        startAgain(cluster, "10 minutes", "r1", "r2", "r3");
+        startAgainLater(cluster);
         cluster.awaitLeaderAt("r3");
         assertThat(again(cluster, repeated).done()).isEqualTo(repeated.getValue().written());
         tally.verify(cluster.node("r3").client());
-
-        startAgain(cluster, "3 hours", "r1", "r3");
-        assertThat(again(cluster, repeated).isRejected(GONE)).isTrue();
-        Ticket next = repeated.getKey().next();
-        Answer<Written> another = cluster.node("r1").client().put("c1/never", "x", next);
-        assertThat(another.isRejected(GONE)).as(another.toString()).isTrue();
-        tally.verify(cluster.node("r1").client());
     }
 
     /** A write in an entry of the killed leader, whose retry was acknowledged after the kill. */
@@ -110,15 +102,13 @@ class SessionIT {
         return cluster.node("r3").client().put(first.key(), first.value(), ticket);
     }
 
-    /** Kills all nodes, and starts those of these replicas with clocks that are ahead. */
-    private static void startAgain(TestCluster cluster, String ahead, String... replicas) {
+    /** Kills all nodes, and starts them with clocks that are ahead. */
+    private static void startAgainLater(TestCluster cluster) {
         cluster.killAll();
         List<String> jvm = new ArrayList<>(SharedClasses.options());
-        jvm.add("-Dringfence.clock-offset=" + ahead);
+        jvm.add("-Dringfence.clock-offset=10 minutes");
         ClusterPlan.patientSettings().forEach(setting -> jvm.add("-D" + setting));
-        for (String replica : replicas) {
-            cluster.node(replica).start(cluster.arguments(cluster.node(replica)), jvm);
-        }
-        for (String replica : replicas) cluster.awaitBack(replica, TestCluster.FORMING);
+        cluster.nodes().forEach(node -> node.start(cluster.arguments(node), jvm));
+        cluster.nodes().forEach(node -> cluster.awaitBack(node.replica(), TestCluster.FORMING));
     }
 }

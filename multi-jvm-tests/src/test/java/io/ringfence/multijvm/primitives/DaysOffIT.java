@@ -35,7 +35,8 @@ class DaysOffIT {
 
     @Test
     @DisplayName(
-            "after three days off, old leases and sessions are over, and new ones last their time")
+            "C2 after three days off, old leases and sessions are over, and new ones last their"
+                    + " time")
     void aLeaseHasOneHolderAfterThreeDaysOff(TestCluster cluster) {
         Node node = cluster.node("r1");
         NodeClient client = node.client();
