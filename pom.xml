@@ -35,7 +35,7 @@
             Maven's own options are in .mvn. They select the serial collector, with which javac is faster, unless
             MAVEN_OPTS names a collector, and they build two independent modules at a time.
         -->
-        <!-- Tests end before the optimizing compiler pays off. The nodes of the multi-JVM tests verify the bytecode. -->
+        <!-- Tests end before the optimizing compiler pays off. The class archive and LauncherIT verify the bytecode. -->
         <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.jvm>
         <!-- Tests copy their databases from a template in this directory. -->
         <tests.postgres>${maven.multiModuleProjectDirectory}/target/postgres</tests.postgres>

@@ -109,9 +109,7 @@ public final class NodeProcess {
     /** The options that speed up the start of that build. Only the current one has an archive. */
     public static List<String> optionsOf(Path jar) {
         if (!jar.equals(jar())) return UNVERIFIED;
-        // The archive lacks the classes that only applications load.
-        return Stream.of(SharedClasses.options(), UNVERIFIED, List.of(databaseTemplate()))
-                .flatMap(List::stream)
+        return Stream.concat(SharedClasses.options().stream(), Stream.of(databaseTemplate()))
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -23,10 +24,12 @@ public final class SharedClasses {
 
     private SharedClasses() {}
 
-    /** The JVM options that use the archive. */
+    /** The JVM options that use the archive, whose classes were verified when it was recorded. */
     public static synchronized List<String> options() {
         if (!isFresh()) record();
-        return List.of("-XX:SharedArchiveFile=" + ARCHIVE);
+        List<String> options = new ArrayList<>(NodeProcess.UNVERIFIED);
+        options.add("-XX:SharedArchiveFile=" + ARCHIVE);
+        return options;
     }
 
     private static boolean isFresh() {
