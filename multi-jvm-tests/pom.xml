@@ -19,7 +19,7 @@
         <!-- Whether several classes run at a time, and how many. What they measure is then slower than on a machine of their own. -->
         <stories.parallel>false</stories.parallel>
         <stories.parallelism>2</stories.parallelism>
-        <!-- Whether a load slows down while its test waits for something else: see Workers. -->
+        <!-- Whether loads and polls slow down while a test waits: see Workers and Await. -->
         <loads.relaxed>false</loads.relaxed>
         <!-- This module has only tests, so there is no artifact to install or deploy. -->
         <maven.install.skip>true</maven.install.skip>

@@ -5,13 +5,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Polls a condition until it holds or times out. */
+/**
+ * Polls a condition until it holds or times out. A poll usually costs the nodes CPU time, so polls
+ * are rarer where other tests can use that time.
+ */
 public final class Await {
+    /** Whether loads and polls slow down, at the cost of the times that tests report. */
+    public static final boolean RELAXED = Boolean.getBoolean("loads.relaxed");
+
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration LONG_PAUSE = Duration.ofMillis(300);
+    private static final Duration SHORT_PAUSE = RELAXED ? Duration.ofMillis(200) : PAUSE;
+    private static final Duration LONG_PAUSE = Duration.ofMillis(RELAXED ? 1_000 : 300);
 
     /** A longer poll interval is at most the time already waited, divided by this. */
-    private static final int PARTS = 10;
+    private static final int PARTS = RELAXED ? 4 : 10;
 
     private Await() {}
 
@@ -58,7 +65,7 @@ public final class Await {
 
     /** Whether the condition became true in time. */
     public static boolean holds(Duration atMost, BooleanSupplier condition) {
-        return holds(atMost, condition, PAUSE);
+        return holds(atMost, condition, SHORT_PAUSE);
     }
 
     private static boolean holds(Duration atMost, BooleanSupplier condition, Duration pauseMax) {

@@ -26,7 +26,6 @@ public final class Workers implements AutoCloseable {
     /** Longer than any load retries a request. */
     private static final Duration STOP = TestCluster.FORMING.plusSeconds(10);
 
-    private static final boolean RELAXED = Boolean.getBoolean("loads.relaxed");
     private static final Duration FULL_PACE_AFTER_A_WAIT = Duration.ofSeconds(1);
 
     /** A relaxed worker uses one of this many intervals. */
@@ -85,7 +84,7 @@ public final class Workers implements AutoCloseable {
     }
 
     private boolean hasFullPace() {
-        return !RELAXED
+        return !Await.RELAXED
                 || System.nanoTime() - awaitedNanos.get() < FULL_PACE_AFTER_A_WAIT.toNanos();
     }
 
