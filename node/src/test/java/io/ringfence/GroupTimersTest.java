@@ -2,7 +2,9 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Timer;
 import io.ringfence.Alarms.Schedule;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -84,13 +86,25 @@ class GroupTimersTest {
             // With a second clock ahead, all timers are due at once.
             nodes.set(2, nodes.get(2).restart(ahead, leader));
             leader.await(() -> assertThat(leader.machine.firedAtMillis).isNotEmpty());
-            Alarms.Counts seen = nodes.get(1).submit(new Alarms.Note("after")).orElseThrow();
+            var note = nodes.get(1).group().submit(new Alarms.Note("after"), Duration.ofHours(1));
+            awaitFired(leader, 100_000);
+            Alarms.Counts seen =
+                    assertThat(note).succeedsWithin(TestMember.TIMEOUT).actual().orElseThrow();
 
             assertThat(seen.of("t")).isEqualTo(100_000);
             assertThat(leader.status().term()).isEqualTo(epoch);
             assertThat(leader.machine.firedAtMillis).hasSize(100_000);
         } finally {
             AlarmNode.closeAll(nodes);
+        }
+    }
+
+    /** Fails if the timers stop firing, but not if a busy machine fires them slowly. */
+    private static void awaitFired(AlarmNode leader, int count) {
+        Timer fired = leader.meters.get("ringfence.timer.lateness").timer();
+        while (fired.count() < count) {
+            long before = fired.count();
+            leader.await(() -> assertThat(fired.count()).isGreaterThan(before));
         }
     }
 }
