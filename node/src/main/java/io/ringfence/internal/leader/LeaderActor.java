@@ -15,7 +15,6 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.api.internal.wire.Operation;
-import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.RuleLog;
@@ -366,7 +365,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         for (EntryId session :
                 SessionMemory.toClose(
                         applied.sessions(), applied.steadyMillis(), steadyMillis, bytesMax)) {
-            Operation close = new Operation.CloseSession(SessionFormat.encode(session));
+            Operation close = new Operation.CloseSession(session);
             getContext().getSelf().tell(new Request(0, nobody, close));
         }
     }

@@ -1,7 +1,6 @@
 package io.ringfence.internal.leader;
 
 import io.ringfence.api.internal.wire.Operation;
-import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.persistence.codec.EffectsCodec;
@@ -44,9 +43,7 @@ final class Proposals {
         }
         if (operation instanceof Operation.CloseSession m) {
             // Until every replica supports such entries, the session expires by its TTL instead.
-            return known
-                    ? new Local.CloseSession(number, SessionFormat.toClose(m.payload()))
-                    : new Local.Read(number);
+            return known ? new Local.CloseSession(number, m.id()) : new Local.Read(number);
         }
         throw new AssertionError("no message for " + operation);
     }

@@ -309,7 +309,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
     }
 
     private static Operation queryOrClose(WireProto.Request r, Payload payload) {
-        if (r.getCloses()) return new Operation.CloseSession(payload);
+        if (r.getCloses()) return new Operation.CloseSession(SessionFormat.toClose(payload));
         return new Operation.Query(
                 payload, r.getByLease() ? Consistency.LEASE : Consistency.LINEARIZABLE);
     }

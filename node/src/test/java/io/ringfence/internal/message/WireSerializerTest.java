@@ -20,6 +20,7 @@ import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.internal.replica.Messages;
 import io.ringfence.internal.replica.ReplicaFixture;
@@ -94,7 +95,7 @@ class WireSerializerTest {
         operations.add(new Operation.Query(X, Consistency.LEASE));
         operations.add(new Operation.Confirm());
         operations.add(new Operation.OpenSession());
-        operations.add(new Operation.CloseSession(X));
+        operations.add(new Operation.CloseSession(SESSION.session()));
         Acknowledgement what = new Acknowledgement("out", new EventId(EntryId.of(3, 9), 1));
         operations.add(new Operation.Acknowledge(EffectsCodec.encode(what, Optional.of(X))));
         operations.add(new Operation.Mark());
@@ -162,6 +163,19 @@ class WireSerializerTest {
         Wire unreadable = request(new Operation.ChangeMembers(X));
         byte[] bytes = SERIALIZER.toBinary(unreadable);
         assertThatThrownBy(() -> SERIALIZER.fromBinary(bytes, SERIALIZER.manifest(unreadable)))
+                .isInstanceOf(CorruptRecord.class);
+    }
+
+    @Test
+    void aRequestToCloseAnUndecodableSessionIsRejected() throws IOException {
+        byte[] query = SERIALIZER.toBinary(request(new Operation.Query(X, Consistency.LEASE)));
+        byte[] close =
+                WireProto.Request.parseFrom(query).toBuilder()
+                        .setCloses(true)
+                        .build()
+                        .toByteArray();
+
+        assertThatThrownBy(() -> SERIALIZER.fromBinary(close, "W1:Query"))
                 .isInstanceOf(CorruptRecord.class);
     }
 
@@ -303,9 +317,12 @@ class WireSerializerTest {
                 "W1:Query",
                 x.toBuilder().setByLease(true));
         assertSentAs(
-                new Operation.CloseSession(X),
+                new Operation.CloseSession(SESSION.session()),
                 "W1:Query",
-                x.toBuilder().setByLease(false).setCloses(true));
+                x.toBuilder()
+                        .setPayload(ProtoValues.record(SESSION.session()).toByteString())
+                        .setByLease(false)
+                        .setCloses(true));
         assertSentAs(
                 new Operation.Members(),
                 "W1:ChangeMembers",

@@ -238,7 +238,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
 
     private static Operation operation(ClientProto.Asked r) {
         Payload payload = ProtoValues.payload(r.getPayload());
-        if (r.getCloses()) return new Operation.CloseSession(payload);
+        if (r.getCloses()) return new Operation.CloseSession(SessionFormat.toClose(payload));
         if (!r.getChanges()) return new Operation.Query(payload, Consistency.LINEARIZABLE);
         return new Operation.Command(
                 payload, Optional.empty(), Metadata.ofPairs(r.getMetadataList()));

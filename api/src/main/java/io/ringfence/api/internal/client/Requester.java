@@ -135,7 +135,7 @@ public final class Requester<C, R> {
     }
 
     public CompletionStage<Outcome<EntryId>> closeSession(EntryId session, Duration within) {
-        return requestEntry(new Operation.CloseSession(SessionFormat.encode(session)), within);
+        return requestEntry(new Operation.CloseSession(session), within);
     }
 
     private static OpenedSession opened(Outcome.Done<Payload> done) {

@@ -1,6 +1,7 @@
 package io.ringfence.api.internal.wire;
 
 import io.ringfence.api.Consistency;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Metadata;
@@ -78,8 +79,13 @@ public sealed interface Operation {
     /** A session that is opened twice stays unused until it expires. */
     record OpenSession() implements Idempotent {}
 
-    /** Counts as a read, because a session also expires. {@link SessionFormat} encodes its id. */
-    record CloseSession(Payload payload) implements Read {}
+    /** Counts as a read, because a session also expires. */
+    record CloseSession(EntryId id) implements Read {
+        @Override
+        public Payload payload() {
+            return SessionFormat.encode(id);
+        }
+    }
 
     /** Acknowledges events of an outbox. {@code EffectsCodec} encodes the payload. */
     record Acknowledge(Payload payload) implements Idempotent {}

@@ -16,12 +16,14 @@ import io.ringfence.api.internal.proto.ClientProto;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.OutcomeFormat;
+import io.ringfence.api.internal.wire.ProtoValues;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Metadata;
+import java.io.IOException;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -92,7 +94,7 @@ class ClientSerializerTest {
                                 new Operation.Query(X, Consistency.atLeast(7)),
                                 new Operation.Query(X, Consistency.atLeast(EntryId.of(3, 7))),
                                 new Operation.OpenSession(),
-                                new Operation.CloseSession(X),
+                                new Operation.CloseSession(SESSION.session()),
                                 new Operation.Watch(X),
                                 new Operation.Mark(),
                                 new Operation.Members())
@@ -150,6 +152,20 @@ class ClientSerializerTest {
     }
 
     @Test
+    void aRequestToCloseAnUndecodableSessionIsRejected() throws IOException {
+        Operation read = new Operation.Query(X, Consistency.LINEARIZABLE);
+        byte[] query = SERIALIZER.toBinary(new ClientWire.Request(1, 9, service.getRef(), read));
+        byte[] close =
+                ClientProto.Asked.parseFrom(query).toBuilder()
+                        .setCloses(true)
+                        .build()
+                        .toByteArray();
+
+        assertThatThrownBy(() -> SERIALIZER.fromBinary(close, "C1:Asked"))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
     void anOlderServiceAcceptsNoNotifications() throws NotSerializableException {
         String ears = ActorRefResolver.get(KIT.system()).toSerializationFormat(service.getRef());
         byte[] older = ClientProto.Knock.newBuilder().setReplyTo(ears).build().toByteArray();
@@ -171,7 +187,12 @@ class ClientSerializerTest {
                         .build();
         assertSentAs(
                 new Operation.Query(X, Consistency.LINEARIZABLE), "C1:Asked", query.toBuilder());
-        assertSentAs(new Operation.CloseSession(X), "C1:Asked", query.toBuilder().setCloses(true));
+        assertSentAs(
+                new Operation.CloseSession(SESSION.session()),
+                "C1:Asked",
+                query.toBuilder()
+                        .setPayload(ProtoValues.record(SESSION.session()).toByteString())
+                        .setCloses(true));
         assertSentAs(
                 new Operation.Command(X, Optional.empty(), METADATA),
                 "C1:Asked",
@@ -252,7 +273,7 @@ class ClientSerializerTest {
                                 new Operation.Query(payload, Consistency.LINEARIZABLE));
                 List<Operation> others =
                         List.of(
-                                new Operation.CloseSession(payload),
+                                new Operation.CloseSession(session.session()),
                                 new Operation.Command(payload, Optional.of(session), METADATA),
                                 new Operation.Query(payload, Consistency.LEASE));
                 Operation operation = (rare ? others : plain).get(chance.nextInt(3));
