@@ -16,8 +16,10 @@ import io.ringfence.protocol.partition.Row;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,15 +28,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of four nodes lose their disks, and with them the table and two of four partitions. */
+/**
+ * Two of four nodes lose their disks, and with them the table and two of four partitions. The
+ * commands of the manual recover the group.
+ */
 @Tag("ci")
 class PartitionRecoveryTest {
     private static final List<String> NODES = List.of("r1", "r2", "r3", "r4");
+    private static final Path MANUAL = Path.of("../docs/operate/backup-and-recovery.md");
 
     @TempDir Path root;
 
     private final Terminal terminal = new Terminal();
     private final Map<String, OperatorHttp> servers = new TreeMap<>();
+    private final Queue<String> documented = new ArrayDeque<>();
     private LedgerHosts hosts;
     private List<String> lost;
 
@@ -64,6 +71,7 @@ class PartitionRecoveryTest {
         hosts = new LedgerHosts(root, 4, NODES.toArray(String[]::new));
         for (String node : NODES) start(node);
         assignRoles();
+        readTheManual();
         transfer();
         hosts.awaitArrived(current, 1);
         awaitHealthy();
@@ -72,14 +80,17 @@ class PartitionRecoveryTest {
 
         dryRun();
         restoreAPartitionWithoutSurvivor();
-        for (String node : List.of(behind, current, current)) recover(Exit.OK, node, "--yes");
+        assertThat(runDocumented(Exit.OK)).contains(behind + " is prepared");
+        assertThat(runDocumented(Exit.OK)).contains(current + " is prepared");
+        recover(Exit.OK, current, "--yes");
 
         for (String node : List.of(current, behind, lost.get(0))) start(node);
         assertOnline(Exit.OK, "drain", lost.get(1));
         hosts.await(() -> assertThat(totals()).isEqualTo(new Ledger.Totals(-1, 2, 1, 0)));
         acceptTheGap();
 
-        assertOnline(Exit.OK, "backup", root.resolve("after").toString());
+        assertThat(runDocumented(Exit.OK)).contains("saved 4 partitions of the group ledger");
+        assertThat(documented).isEmpty();
         transfer();
         hosts.await(() -> assertThat(totals().received()).isEqualTo(2));
         assertOnline(Exit.OK, "member", "remove", lost.get(1));
@@ -96,6 +107,42 @@ class PartitionRecoveryTest {
         sender = without(lost.get(0));
         receiver = without(current);
         bystander = without(behind);
+    }
+
+    private void readTheManual() throws IOException {
+        Files.readAllLines(MANUAL).stream()
+                .dropWhile(line -> !line.equals("## Recover a group with partitions"))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("#"))
+                .filter(line -> line.startsWith("./ringfence "))
+                .forEach(documented::add);
+    }
+
+    /** Runs the manual's next command, and returns its output. */
+    private String runDocumented(int exit) {
+        String[] line =
+                Stream.of(documented.remove().split(" ", -1))
+                        .skip(1)
+                        .flatMap(this::inThisGroup)
+                        .toArray(String[]::new);
+        int code = servers.isEmpty() ? terminal.run(Map.of(), line) : online(line);
+        assertThat(code).as(this::output).isEqualTo(exit);
+        return output();
+    }
+
+    /** Replaces the names of the manual's example, and its paths in the working directory. */
+    private Stream<String> inThisGroup(String word) {
+        return switch (word) {
+            case "accounts" ->
+                    Stream.of("ledger", "--findings", root.resolve("findings").toString());
+            case "r3,r4" -> Stream.of(String.join(",", lost));
+            case "r1" -> Stream.of(behind);
+            case "r2" -> Stream.of(current);
+            case "data/r1" -> Stream.of(root.resolve(behind).toString());
+            case "data/r2" -> Stream.of(root.resolve(current).toString());
+            case "after-recovery" -> Stream.of(root.resolve(word).toString());
+            default -> Stream.of(word);
+        };
     }
 
     private Members tableMembers() {
@@ -130,9 +177,9 @@ class PartitionRecoveryTest {
     }
 
     private void dryRun() {
-        recover(Exit.REJECTED, behind);
+        runDocumented(Exit.REJECTED);
         assertThat(terminal.err()).contains("there are no findings of " + current);
-        recover(Exit.REJECTED, current);
+        runDocumented(Exit.REJECTED);
         assertThat(terminal.out())
                 .contains(
                         name(sender) + " keeps its majority",
@@ -165,7 +212,10 @@ class PartitionRecoveryTest {
                 });
         assertOnline(Exit.REJECTED, "backup", root.resolve("refused").toString());
         assertThat(terminal.err()).contains("ringfence outbox accept --all");
+        assertThat(runDocumented(Exit.OK)).contains("outbox accept");
+        runDocumented(Exit.OK);
         assertOnline(Exit.OK, "outbox", "accept", "--all");
+        assertThat(output()).contains("nothing to accept");
     }
 
     private void awaitHealthy() {
