@@ -27,7 +27,6 @@ import java.util.random.RandomGenerator;
 /** An application with a partitioned {@link Ledger}. It responds to each line of its input. */
 public final class LedgerNode {
     private static final Duration WITHIN = Duration.ofMinutes(4);
-    private static final Duration NOTE_WITHIN = Duration.ofSeconds(1);
     private static final int ACCOUNTS = 40;
 
     private final PartitionedClient<Command, Totals> ledger;
@@ -67,8 +66,8 @@ public final class LedgerNode {
         return switch (words[0].replaceAll("\\d", "")) {
             case "fill" -> fill(Integer.parseInt(words[1]));
             case "transfer" -> startTransfers(Integer.parseInt(words[1]), Long.parseLong(words[2]));
-            case "send" -> submit(new Ledger.Transfer(words[1], words[2], 1), WITHIN);
-            case "note" -> submit(new Ledger.Note(words[1], "text"), NOTE_WITHIN);
+            case "send" -> submit(new Ledger.Transfer(words[1], words[2], 1));
+            case "note" -> submit(new Ledger.Note(words[1], "text"));
             case "done" -> done.get();
             case "halt" -> halt();
             case "totals" -> totals();
@@ -80,13 +79,13 @@ public final class LedgerNode {
     /** Stores that many MiB. */
     private int fill(int mebibytes) {
         for (int n = 0; n < mebibytes * 32; n++) {
-            submit(new Ledger.Note("n" + n, "x".repeat(32 << 10)), WITHIN).orElseThrow();
+            submit(new Ledger.Note("n" + n, "x".repeat(32 << 10))).orElseThrow();
         }
         return mebibytes;
     }
 
-    private Outcome<Totals> submit(Command command, Duration within) {
-        return ledger.submit(command, within).toCompletableFuture().join();
+    private Outcome<Totals> submit(Command command) {
+        return ledger.submit(command, WITHIN).toCompletableFuture().join();
     }
 
     private int startTransfers(int count, long pauseMillis) {

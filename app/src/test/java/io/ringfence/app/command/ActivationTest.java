@@ -37,6 +37,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,6 +130,7 @@ class ActivationTest {
     }
 
     @Test
+    @DisplayName("E14 a new field and version wait for all nodes, and then for the operator")
     void aReleaseWaitsForAllNodesAndThenForTheOperator() throws Exception {
         NODES.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
         startAll();
@@ -153,10 +155,22 @@ class ActivationTest {
                 "other release: version 2, .*, on r1, r2, r3",
                 "waiting for ringfence activate. Until then every node can be rolled back");
         await(() -> assertGauges(1, 1));
+        awaitTheNewFieldIsRejected();
         rollsBackAndForth("r2");
         assertThat(post("/groups/counts-1/v1/activate").body()).contains("for all partitions");
 
         activatesAndCanBeRepeated();
+    }
+
+    /** The request waits until its timeout, and then has the last reason. */
+    private void awaitTheNewFieldIsRejected() {
+        HostedPartitions<Count, Integer> client = hosts.get("r1").partitioned(SECOND);
+        await(
+                () ->
+                        assertThat(client.submit(new Count("x"), Duration.ofSeconds(1)))
+                                .succeedsWithin(TIMEOUT)
+                                .asString()
+                                .contains("Overloaded", "step", "run ringfence activate"));
     }
 
     private void rollsBackAndForth(String node) throws InterruptedException {

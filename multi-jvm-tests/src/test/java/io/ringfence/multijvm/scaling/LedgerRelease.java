@@ -13,18 +13,6 @@ import java.util.Map;
 record LedgerRelease(String name, Map<String, String> changes) {
     static final LedgerRelease FIRST = new LedgerRelease("first", Map.of());
 
-    /** Raises the version, and always fills a new field in the event of a note. */
-    static final LedgerRelease SECOND =
-            new LedgerRelease(
-                    "second",
-                    Map.of(
-                            "record Noted(String account, String text)",
-                            "record Noted(String account, String text, String channel)",
-                            "new Noted(c.account(), c.text())",
-                            "new Noted(c.account(), c.text(), \"web\")",
-                            "public Book empty() {",
-                            "public int version() { return 2; } public Book empty() {"));
-
     /** Removes a field from the event of a note. */
     static final LedgerRelease WITHOUT_TEXT =
             new LedgerRelease(

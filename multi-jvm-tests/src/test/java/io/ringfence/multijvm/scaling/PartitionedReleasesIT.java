@@ -21,17 +21,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Four nodes with partitions get new releases, while each of them sends transfers. */
+/**
+ * Four nodes with partitions are upgraded from the last release, while each of them sends
+ * transfers. {@code ActivationTest} rolls out a release of the application.
+ */
 class PartitionedReleasesIT {
     private static final int PARTITIONS = 4;
     private static final int FORMAT_BEFORE_SHAPES = 3;
     private static final int FORMAT = 4;
-    private static final String MANUAL = "-Dringfence.activation=manual";
 
     /** What each node has to transfer before a rollout goes on. */
     private static final int TRANSFERS = 2;
@@ -61,14 +62,13 @@ class PartitionedReleasesIT {
 
     @Test
     @DisplayName(
-            "E12 E13 E14 a group learns its first shape, refuses a release without a field, and"
-                    + " rolls one with a new field and version out: no transfer fails")
+            "E12 E13 a group learns its first shape, and refuses a release without a field: no"
+                + " transfer fails")
     void noReleaseStopsATransfer() throws IOException {
         Path earlierJar = released().jar();
         Path jar = NodeProcess.jar();
         Application earlier = ledger.release(earlierJar, LedgerRelease.FIRST.compile(earlierJar));
         Application first = earlier.withJar(jar);
-        Application second = ledger.release(jar, LedgerRelease.SECOND.compile(jar));
         Application withoutText = ledger.release(jar, LedgerRelease.WITHOUT_TEXT.compile(jar));
         String template = NodeProcess.databaseTemplate();
         try {
@@ -76,9 +76,8 @@ class PartitionedReleasesIT {
             pause("the earlier build runs");
             findAccounts();
             upgradeRingfence(first);
-            assertRefused("r1", withoutText);
-            rollOut(second);
-            activate();
+            assertRefused("r4", withoutText);
+            assertNothingWasLost();
         } catch (RuntimeException | AssertionError e) {
             throw cluster.withLogs(e);
         }
@@ -86,7 +85,7 @@ class PartitionedReleasesIT {
 
     /** While two nodes are down, messages wait, and pass from an earlier leader to a later one. */
     private void upgradeRingfence(Application first) {
-        assertNoteIsDone("r1");
+        assertThat(ledger.first().process().ask("note", accounts.get(0))).startsWith("Done");
         replace("r1", first);
         List<Integer> unserved = partitionsOn("r3", "r4");
         assertThat(unserved).isNotEmpty();
@@ -102,14 +101,19 @@ class PartitionedReleasesIT {
         cluster.start("r3", first);
         cluster.start("r4", first);
         pause("three nodes have this build");
-        awaitActive(1, FORMAT_BEFORE_SHAPES);
+        awaitFormat(FORMAT_BEFORE_SHAPES);
 
         replace("r2", first);
-        awaitActive(1, FORMAT);
+        awaitFormat(FORMAT);
         // A start is refused by the node's own log, so the shape has to have arrived there.
         cluster.await(
-                "r1 has stored the shape",
-                () -> !get("/v1/status").at("/rules/shape").asText("").isEmpty());
+                "r4 has stored the shape",
+                () ->
+                        !cluster.node("r4")
+                                .get("/v1/status")
+                                .at("/rules/shape")
+                                .asText("")
+                                .isEmpty());
     }
 
     private void assertRefused(String replica, Application release) {
@@ -122,24 +126,9 @@ class PartitionedReleasesIT {
         awaitTransfers();
     }
 
-    /** Starts with r1 down, and ends with the second release on all nodes. */
-    private void rollOut(Application second) {
-        cluster.start("r1", second);
-        pause("r1 is upgraded");
-        assertNoteWaits("r1", "on r2, r3, r4");
-        assertNoteIsDone("r4");
-        replace("r2", second);
-        replace("r3", second, MANUAL);
-        assertNoteWaits("r3", "on r4");
-        replace("r4", second, MANUAL);
-        assertNoteWaits("r4", "run ringfence activate");
-    }
-
-    private void activate() {
-        ledger.run("activate");
-        awaitActive(2, FORMAT);
-        for (Node node : cluster.nodes()) assertNoteIsDone(node.replica());
-        pause("the second release is active");
+    private void assertNothingWasLost() {
+        List.copyOf(transferring).forEach(this::haltTransfers);
+        assertThat(ledger.awaitExact().sent()).isEqualTo(transfers);
         for (Node node : cluster.nodes()) {
             assertThat(node.process().output())
                     .noneMatch(line -> line.contains("needs a later release"))
@@ -147,9 +136,9 @@ class PartitionedReleasesIT {
         }
     }
 
-    private void replace(String replica, Application release, String... options) {
+    private void replace(String replica, Application release) {
         stop(replica);
-        cluster.start(replica, release, options);
+        cluster.start(replica, release);
         pause(replica + " is replaced");
     }
 
@@ -208,30 +197,6 @@ class PartitionedReleasesIT {
         transfers++;
     }
 
-    private void assertNoteWaits(String leader, String remedy) {
-        awaitNote(leader, "Overloaded", "the field Noted.channel", remedy);
-        awaitActive(1, FORMAT);
-    }
-
-    private void assertNoteIsDone(String leader) {
-        awaitNote(leader, "Done");
-    }
-
-    /** Repeats the note, because a leader may move, and learns of other nodes with a delay. */
-    private void awaitNote(String leader, String... words) {
-        int partition = partitionsOn(leader).get(0);
-        AtomicReference<String> outcome = new AtomicReference<>();
-        Await.until(
-                "a note that " + leader + " decides on has the outcome " + List.of(words),
-                TestCluster.FORMING,
-                () -> {
-                    lead(leader, partition);
-                    outcome.set(ledger.first().process().ask("note", accounts.get(partition)));
-                    return List.of(words).stream().allMatch(outcome.get()::contains);
-                },
-                outcome::get);
-    }
-
     private void lead(String replica, int partition) {
         byte[] to = ("{\"to\":\"" + replica + "\"}").getBytes(StandardCharsets.UTF_8);
         String route = "/groups/ledger-" + partition + "/v1/leader/transfer";
@@ -240,19 +205,16 @@ class PartitionedReleasesIT {
                 () -> cluster.node(replica).client().raw("POST", route, to).isDone());
     }
 
-    /** A partition reports nothing while its leader changes, and neither number ever falls. */
-    private void awaitActive(int version, int format) {
-        List<Integer> wanted = List.of(version, format);
+    /** A partition reports nothing while its leader changes, and its format never falls. */
+    private void awaitFormat(int format) {
         cluster.await(
-                "all partitions have the version and data format " + wanted,
-                () -> Set.copyOf(active()).equals(Set.of(wanted)));
+                "all partitions have the data format " + format,
+                () -> Set.copyOf(formats()).equals(Set.of(format)));
     }
 
-    /** The version and the data format of each partition. */
-    private List<List<Integer>> active() {
+    private List<Integer> formats() {
         return items(get("/v1/cluster").path("partitions")).stream()
-                .map(partition -> partition.path("rules"))
-                .map(rules -> List.of(rules.path("version").asInt(), rules.path("format").asInt()))
+                .map(partition -> partition.at("/rules/format").asInt())
                 .toList();
     }
 
