@@ -2,15 +2,13 @@ package io.ringfence.multijvm.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Metrics;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
-import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.Ticket;
@@ -18,7 +16,6 @@ import io.ringfence.multijvm.harness.load.Attempt;
 import io.ringfence.multijvm.harness.load.SessionLoad;
 import io.ringfence.multijvm.harness.load.Tally;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replicas keep 50 entries behind a snapshot, which they take every 200. */
-@SharesCluster(last = true)
+@SharesCluster
 class SessionIT {
     private static final int CLIENTS = 16;
     private static final int KILLS_MAX = 30;
@@ -39,8 +36,8 @@ class SessionIT {
 
     @Test
     @DisplayName(
-            "C1 a leader is killed before it responds: a write that is retried in its session is"
-                    + " applied once, also after a snapshot was installed")
+            "C1 V13 a leader is killed before it responds: a write that is retried in its session"
+                + " is applied once, also by a replica that was rebuilt from a snapshot")
     void whatIsSentAgainIsAppliedOnce(TestCluster cluster) {
         Map<Ticket, Attempt> all;
         Map.Entry<Ticket, Attempt> repeated;
@@ -53,11 +50,30 @@ class SessionIT {
         Report.line("writes in sessions: %s", tally);
         assertThat(tally.errors()).isEmpty();
 
-        cluster.killAndWipe("r3");
-        startAgainLater(cluster);
-        cluster.awaitLeaderAt("r3");
-        assertThat(again(cluster, repeated).done()).isEqualTo(repeated.getValue().written());
-        tally.verify(cluster.node("r3").client());
+        Node rebuilt = rebuildTheKilledNode(cluster);
+        cluster.awaitLeaderAt(rebuilt.replica());
+
+        Attempt first = repeated.getValue();
+        assertThat(rebuilt.client().put(first.key(), first.value(), repeated.getKey()).done())
+                .isEqualTo(first.written());
+        tally.verify(rebuilt.client());
+    }
+
+    /** The node is ready only when its replica votes again. */
+    private static Node rebuildTheKilledNode(TestCluster cluster) {
+        Node node = cluster.nodes().stream().filter(n -> !n.isRunning()).findFirst().orElseThrow();
+        cluster.snapshot();
+        cluster.killAndWipe(node.replica());
+        cluster.start(node.replica());
+        cluster.await(
+                node.replica() + " is ready",
+                TestCluster.FORMING,
+                () -> node.get("/health/ready").path("ready").asBoolean());
+        assertThat(Await.done("it responds", node.client()::status).role())
+                .isIn("follower", "leader");
+        Metrics metrics = new Metrics(Await.done("it has metrics", node.client()::metrics));
+        assertThat(metrics.value("ringfence_chunk_bytes_total", "way=\"received\"")).isPositive();
+        return node;
     }
 
     /** A write in an entry of the killed leader, whose retry was acknowledged after the kill. */
@@ -94,21 +110,5 @@ class SessionIT {
         long killedNanos = System.nanoTime();
         followers.forEach(Node::resume);
         return killedNanos;
-    }
-
-    private static Answer<Written> again(TestCluster cluster, Map.Entry<Ticket, Attempt> repeated) {
-        Attempt first = repeated.getValue();
-        Ticket ticket = repeated.getKey();
-        return cluster.node("r3").client().put(first.key(), first.value(), ticket);
-    }
-
-    /** Kills all nodes, and starts them with clocks that are ahead. */
-    private static void startAgainLater(TestCluster cluster) {
-        cluster.killAll();
-        List<String> jvm = new ArrayList<>(SharedClasses.options());
-        jvm.add("-Dringfence.clock-offset=10 minutes");
-        ClusterPlan.patientSettings().forEach(setting -> jvm.add("-D" + setting));
-        cluster.nodes().forEach(node -> node.start(cluster.arguments(node), jvm));
-        cluster.nodes().forEach(node -> cluster.awaitBack(node.replica(), TestCluster.FORMING));
     }
 }

@@ -94,7 +94,7 @@ class ReadsIT {
                 TestCluster.FAILOVER,
                 () -> trueAge(asked, known).filter(a -> a < PAUSE.toMillis()).isPresent());
         cluster.pause(others.get(1).replica());
-        cluster.kill(leader.replica());
+        cluster.pause(leader.replica());
 
         cluster.await(
                 "a local read is as old as its node is alone",

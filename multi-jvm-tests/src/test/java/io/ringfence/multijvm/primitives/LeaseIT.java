@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
-import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
@@ -36,11 +35,9 @@ class LeaseIT {
                 Worker b = Worker.start(cluster, "c9", "b", resource.port())) {
             Map<String, Worker> workers = Map.of("a", a, "b", b);
             pauseTheHolder(cluster, resource, workers);
-            ReplicaView leader = cluster.awaitLeader(AT_MOST);
-            cluster.kill(leader.replica());
-            cluster.awaitLeaderAbove(leader.servingEpoch(), AT_MOST);
+            cluster.lead(cluster.awaitFollowerNode().replica());
             pauseTheHolder(cluster, resource, workers);
-            cluster.start(leader.replica());
+
             // On a busy machine the paused worker may already have lost the lease, and know it.
             for (int more = 0;
                     more < FURTHER_PAUSES_MAX

@@ -38,7 +38,10 @@ class BackupIT {
 
     @RegisterExtension
     static final ClusterExtension CLUSTER =
-            new ClusterExtension(MEGABYTES > 1 ? plan("backup") : ClusterPlan.PATIENT);
+            new ClusterExtension(
+                    MEGABYTES > 1
+                            ? withMoreHeap(ClusterPlan.three("backup"))
+                            : ClusterPlan.PATIENT);
 
     /** What the old group had issued before the backup. */
     private record Given(List<Written> written, long epoch, long timestamp, long token) {}
@@ -52,10 +55,10 @@ class BackupIT {
         Given given = fill(old.node(leader.replica()).client(), leader.servingEpoch());
         Path file = old.directory().resolveSibling("saved.backup");
         save(old, file);
-        TestCluster next = TestCluster.prepare(plan("restored"));
+        TestCluster next = TestCluster.prepare(withMoreHeap(ClusterPlan.one("restored")));
         try (next) {
-            String directory = next.node("r2").dataDirectory().toString();
-            run(next, "restore", file.toString(), "--replica", "r2", "--data-dir", directory);
+            String directory = next.node("r1").dataDirectory().toString();
+            run(next, "restore", file.toString(), "--replica", "r1", "--data-dir", directory);
             next.startAll();
             ReplicaView restored = next.awaitConverged(TestCluster.FORMING);
             assertGoesOn(next.node(restored.replica()).client(), given);
@@ -66,8 +69,8 @@ class BackupIT {
         }
     }
 
-    private static ClusterPlan plan(String name) {
-        return ClusterPlan.three(name).patient().withJvm("-Xmx512m");
+    private static ClusterPlan withMoreHeap(ClusterPlan plan) {
+        return plan.patient().withJvm("-Xmx512m");
     }
 
     private static Given fill(NodeClient client, long epoch) {

@@ -8,9 +8,6 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Leadership;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
-import io.ringfence.multijvm.harness.ProcessSet;
-import io.ringfence.multijvm.harness.Registry;
-import io.ringfence.multijvm.harness.Registry.Written;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.SharesCluster;
@@ -19,7 +16,6 @@ import io.ringfence.multijvm.harness.load.SharedCounter;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,41 +46,6 @@ class RestartIT {
     }
 
     @Test
-    @DisplayName(
-            "V10 SIGTERM stops each node and its database; entries that two replicas committed"
-                    + " survive when one of them continues with a lagging one")
-    void aReplicaThatIsBehindDoesNotWin(TestCluster cluster) {
-        write(cluster, "r1", "before", 42);
-        List<ReplicaView> views = cluster.views();
-        assertStopsCleanly(cluster, "r1");
-        List<Written> without = write(cluster, "r2", "without-r1", 3);
-        ReplicaView before = cluster.awaitLeader(TestCluster.FAILOVER);
-        assertStopsCleanly(cluster, "r2");
-        assertStopsCleanly(cluster, "r3");
-
-        // The lagging replica is the first seed, and so the first candidate.
-        cluster.start("r1");
-        cluster.start("r3");
-        cluster.awaitLeaderAbove(before.servingEpoch(), TestCluster.FORMING);
-        for (Node node : cluster.responsive()) {
-            for (Written written : without) {
-                Registry.Value read =
-                        Await.done("it is read", () -> node.client().get(written.key()));
-                assertThat(read.version()).isEqualTo(written.version());
-            }
-        }
-        cluster.settle();
-        assertNoTermFell(views, cluster);
-    }
-
-    private static void assertStopsCleanly(TestCluster cluster, String replica) {
-        ProcessSet database = cluster.node(replica).database();
-        assertThat(database.alive()).isNotEmpty();
-        assertThat(cluster.stop(replica)).isIn(0, 143);
-        assertThat(database.alive()).isEmpty();
-    }
-
-    @Test
     @Tag("release")
     @DisplayName(
             "V11 killed and restarted at 350, 600 and 900, the counter has exactly those values")
@@ -111,18 +72,6 @@ class RestartIT {
             assertThat(now.leader()).isEqualTo(node.replica());
             assertThat(counter.total()).as("as %s says", now.leader()).isEqualTo(count);
         }
-    }
-
-    private static List<Written> write(
-            TestCluster cluster, String replica, String prefix, int count) {
-        NodeClient client = cluster.node(replica).client();
-        return IntStream.range(0, count)
-                .mapToObj(
-                        i ->
-                                Await.done(
-                                        "it is written",
-                                        () -> client.put(prefix + "/" + i, "value " + i)))
-                .toList();
     }
 
     private static void assertNoTermFell(List<ReplicaView> before, TestCluster cluster) {

@@ -44,6 +44,7 @@ class RollingRestartIT {
             long begunNanos = System.nanoTime();
             for (Node node : cluster.nodes()) {
                 load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);
+                assertThat(node.database().alive()).isNotEmpty();
                 assertThat(cluster.stop(node.replica())).isIn(0, TERMINATED);
                 assertThat(node.database().alive()).isEmpty();
                 load.awaitMore(WRITES_BETWEEN, TestCluster.FAILOVER);

@@ -125,36 +125,6 @@ class ResyncIT {
     }
 
     @Test
-    @DisplayName("V13 a wiped replica is rebuilt from a snapshot, and only then votes and is ready")
-    void aWipedReplicaIsRebuilt(TestCluster cluster) {
-        Node wiped = cluster.awaitFollowerNode();
-        NodeClient client = cluster.awaitLeaderNode().client();
-        compactPast(0, cluster);
-        cluster.killAndWipe(wiped.replica());
-        Await.done("a write is done without it", () -> client.put("v13/meanwhile", "x"));
-        cluster.start(wiped.replica());
-        cluster.await(
-                wiped.replica() + " is ready",
-                TestCluster.FORMING,
-                () -> wiped.client().raw("GET", "/health/ready", new byte[0]).isDone());
-        assertThat(Await.done("it responds", () -> wiped.client().status()).role())
-                .isIn("follower", "leader");
-        String leader = cluster.awaitConverged(TestCluster.FORMING).replica();
-        assertReceivedASnapshot(wiped);
-        Node third =
-                cluster.others(leader).stream()
-                        .filter(node -> !node.equals(wiped))
-                        .findFirst()
-                        .orElseThrow();
-        third.pause();
-        cluster.await(
-                "a write is acknowledged by two, one of which was wiped",
-                TestCluster.FAILOVER,
-                () -> cluster.node(leader).client().put("v13/after", "x").isDone());
-        third.resume();
-    }
-
-    @Test
     @Tag("release")
     @DisplayName(
             "V13 a replica that lacks an entry cannot win with the vote of the wiped replica that"

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @EnabledIf(
         value = "io.ringfence.multijvm.storage.SmallDisk#isAllowed",
         disabledReason = "this user may mount no file system; DatabaseFaultsIT plays a full disk")
-@SharesCluster
+@SharesCluster(last = true)
 class FullDiskIT {
     /** A new database takes about 60 MiB, and its WAL grows in segments of 16 MiB. */
     private static final int DISK_MEBIBYTES = 256;
