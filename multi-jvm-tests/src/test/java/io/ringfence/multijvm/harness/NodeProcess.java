@@ -24,13 +24,9 @@ public final class NodeProcess {
     private static final Duration KILL = Duration.ofMinutes(1);
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 
-    /** Small, because three run at a time, and tuned for start-up time rather than throughput. */
     private static final List<String> JVM =
             List.of(
-                    "-Xmx256m",
                     "-Xss512k",
-                    "-XX:+UseSerialGC",
-                    "-XX:TieredStopAtLevel=1",
                     "-Dringfence.log.membership=INFO",
                     "-XX:+IgnoreUnrecognizedVMOptions");
 
@@ -89,6 +85,7 @@ public final class NodeProcess {
     public static NodeProcess launch(
             List<String> words, Map<String, String> variables, Path logs, String name) {
         List<String> command = new ArrayList<>(List.of(JAVA.toString()));
+        command.addAll(SmallJvm.OPTIONS);
         command.addAll(JVM);
         command.addAll(words);
         Path out = logs.resolve(name + ".log");

@@ -29,6 +29,8 @@ public final class SharedClasses {
         if (!isFresh()) record();
         List<String> options = new ArrayList<>(NodeProcess.UNVERIFIED);
         options.add("-XX:SharedArchiveFile=" + ARCHIVE);
+        // At its own address the archive is mapped, and not rewritten.
+        options.add("-XX:ArchiveRelocationMode=0");
         return options;
     }
 

@@ -38,16 +38,15 @@ public final class Terminal {
      * @param jvm additional options of every JVM that the command starts
      */
     public static Terminal run(String command, Path directory, String name, String... jvm) {
-        // Small, because three run at a time, and tuned for start-up time.
-        String small = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
         String path = JAVA + ":" + System.getenv("PATH");
         String options =
                 Stream.of(
+                                SmallJvm.OPTIONS,
                                 NodeProcess.UNVERIFIED,
                                 List.of(NodeProcess.databaseTemplate()),
                                 List.of(jvm))
                         .flatMap(List::stream)
-                        .collect(Collectors.joining("' '", small + " '", "'"));
+                        .collect(Collectors.joining("' '", "'", "'"));
         return run(command, Map.of("PATH", path, "JAVA_TOOL_OPTIONS", options), directory, name);
     }
 
