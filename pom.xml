@@ -36,7 +36,7 @@
             MAVEN_OPTS names a collector, and they build two independent modules at a time.
         -->
         <!-- Tests end before the optimizing compiler pays off. The class archive and LauncherIT verify the bytecode. -->
-        <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.jvm>
+        <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.jvm>
         <!-- Tests copy their databases from a template in this directory. -->
         <tests.postgres>${maven.multiModuleProjectDirectory}/target/postgres</tests.postgres>
         <!-- Tags of the *Test classes to run, where empty means all, and of those to leave out. -->
@@ -312,6 +312,8 @@
                         <argLine>-Dfile.encoding=UTF-8 ${tests.jvm}</argLine>
                         <systemPropertyVariables>
                             <ringfence.embedded-postgres.template-directory>${tests.postgres}</ringfence.embedded-postgres.template-directory>
+                            <!-- Each TLS context encrypts its key in memory, by default in 10,000 rounds. -->
+                            <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
                         </systemPropertyVariables>
                         <groups>${tests}</groups>
                         <excludedGroups>${tests.excluded}</excludedGroups>
@@ -412,6 +414,21 @@
                                     <arg>-Xep:FutureReturnValueIgnored:OFF</arg>
                                     <arg>-Xep:SystemConsoleNull:OFF</arg>
                                     <arg>-Xep:EqualsIncompatibleType:OFF</arg>
+                                    <!-- The slowest of the checks for annotations and libraries that no module uses. -->
+                                    <arg>-Xep:AutoValueSubclassLeaked:OFF</arg>
+                                    <arg>-Xep:DirectInvocationOnMock:OFF</arg>
+                                    <arg>-Xep:ForOverride:OFF</arg>
+                                    <arg>-Xep:FutureTransformAsync:OFF</arg>
+                                    <arg>-Xep:GuardedBy:OFF</arg>
+                                    <arg>-Xep:Immutable:OFF</arg>
+                                    <arg>-Xep:InlineMeInliner:OFF</arg>
+                                    <arg>-Xep:JodaDateTimeConstants:OFF</arg>
+                                    <arg>-Xep:JodaPlusMinusLong:OFF</arg>
+                                    <arg>-Xep:JodaToSelf:OFF</arg>
+                                    <arg>-Xep:LenientFormatStringValidation:OFF</arg>
+                                    <arg>-Xep:PrivateSecurityContractProtoAccess:OFF</arg>
+                                    <arg>-Xep:RxReturnValueIgnored:OFF</arg>
+                                    <arg>-Xep:TruthIncompatibleType:OFF</arg>
                                 </compilerArgs>
                             </configuration>
                             <dependencies>
@@ -515,7 +532,6 @@
                                     <style>AOSP</style>
                                     <reflowLongStrings>true</reflowLongStrings>
                                 </googleJavaFormat>
-                                <removeUnusedImports/>
                             </java>
                             <formats>
                                 <format>

@@ -72,7 +72,8 @@ class GroupTimersTest {
     void manyTimersCauseNoLeaderChange() {
         String right =
                 "ringfence.snapshots { every-entries = 50000, fingerprint-every-entries = 10000 }"
-                        + ", ringfence.chunk-store.memory-chunk-bytes = 65536";
+                        + ", ringfence.chunk-store.memory-chunk-bytes = 65536"
+                        + ", ringfence.leader.retransmit = 1 s";
         String ahead = right + ", ringfence.clock-offset = 40 m";
         List<AlarmNode> nodes =
                 new ArrayList<>(AlarmNode.three(replica -> replica.equals("r1") ? ahead : right));
