@@ -8,6 +8,7 @@ import io.ringfence.multijvm.harness.Incarnations;
 import io.ringfence.multijvm.harness.Link.State;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Network faults that still leave the leader with a quorum. */
+@SharesCluster
 class PartialPartitionIT {
     /** Longer than a node may be unresponsive in the default profile. */
     private static final Duration HOLE = Duration.ofMillis(3_500);
