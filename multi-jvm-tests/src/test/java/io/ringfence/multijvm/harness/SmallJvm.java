@@ -32,8 +32,9 @@ final class SmallJvm {
                                 "-XX:-UsePerfData"));
         if (hasHugePagesOnRequest()) options.add("-XX:+UseTransparentHugePages");
         // The server starts a process for each database in this interval, also when it is idle.
-        if (Await.RELAXED)
+        if (Await.RELAXED) {
             options.add("-Dringfence.embedded-postgres.settings.autovacuum_naptime=1min");
+        }
         return List.copyOf(options);
     }
 
