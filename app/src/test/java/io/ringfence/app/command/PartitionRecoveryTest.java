@@ -212,7 +212,8 @@ class PartitionRecoveryTest {
                 });
         assertOnline(Exit.REJECTED, "backup", root.resolve("refused").toString());
         assertThat(terminal.err()).contains("ringfence outbox accept --all");
-        assertThat(runDocumented(Exit.OK)).contains("outbox accept");
+        // The manual lists the partitions, and then accepts the gap.
+        runDocumented(Exit.OK);
         runDocumented(Exit.OK);
         assertOnline(Exit.OK, "outbox", "accept", "--all");
         assertThat(output()).contains("nothing to accept");

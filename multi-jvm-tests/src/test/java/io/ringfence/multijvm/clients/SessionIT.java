@@ -37,7 +37,7 @@ class SessionIT {
     @Test
     @DisplayName(
             "C1 V13 a leader is killed before it responds: a write that is retried in its session"
-                + " is applied once, also by a replica that was rebuilt from a snapshot")
+                    + " is applied once, also by a replica that was rebuilt from a snapshot")
     void whatIsSentAgainIsAppliedOnce(TestCluster cluster) {
         Map<Ticket, Attempt> all;
         Map.Entry<Ticket, Attempt> repeated;

@@ -63,7 +63,7 @@ class PartitionedReleasesIT {
     @Test
     @DisplayName(
             "E12 E13 a group learns its first shape, and refuses a release without a field: no"
-                + " transfer fails")
+                    + " transfer fails")
     void noReleaseStopsATransfer() throws IOException {
         Path earlierJar = released().jar();
         Path jar = NodeProcess.jar();
