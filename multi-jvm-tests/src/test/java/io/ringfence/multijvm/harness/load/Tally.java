@@ -113,7 +113,11 @@ public record Tally(String prefix, List<Attempt> attempts) {
      */
     public ReplicaView verify(TestCluster cluster) {
         ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
-        verify(cluster.node(leader.replica()).client());
+        NodeClient client = cluster.node(leader.replica()).client();
+        // Each replica has applied all writes by now, so the reads need no round of replication.
+        verify(
+                client.listAll(prefix + "/"),
+                key -> Await.done(key + " is read", () -> client.get(key, "local")).text());
         verifyEpochsDoNotOverlap();
         return leader;
     }
