@@ -29,6 +29,12 @@ public final class LedgerNode {
     private static final Duration WITHIN = Duration.ofMinutes(4);
     private static final int ACCOUNTS = 40;
 
+    /** How long the clients keep their full pace after a test has asked for their progress. */
+    private static final Duration FULL_PACE = Duration.ofSeconds(1);
+
+    /** At other times, a client uses one of this many turns. */
+    private static final int RELAXED_TURNS = Integer.getInteger("ledger.relaxed-turns", 1);
+
     private final PartitionedClient<Command, Totals> ledger;
     private final AtomicLong done = new AtomicLong();
     private final AtomicLong unknown = new AtomicLong();
@@ -37,6 +43,7 @@ public final class LedgerNode {
     private int clients;
     private volatile Executor afterAPause;
     private volatile boolean halting;
+    private volatile long awaitedNanos;
 
     private LedgerNode(PartitionedClient<Command, Totals> ledger) {
         this.ledger = ledger;
@@ -68,7 +75,7 @@ public final class LedgerNode {
             case "transfer" -> startTransfers(Integer.parseInt(words[1]), Long.parseLong(words[2]));
             case "send" -> submit(new Ledger.Transfer(words[1], words[2], 1));
             case "note" -> submit(new Ledger.Note(words[1], "text"));
-            case "done" -> done.get();
+            case "done" -> progress();
             case "halt" -> halt();
             case "totals" -> totals();
             case "heap" -> liveBytes();
@@ -96,12 +103,22 @@ public final class LedgerNode {
         return clients;
     }
 
+    private long progress() {
+        awaitedNanos = System.nanoTime();
+        return done.get();
+    }
+
     private void next() {
         if (halting) {
             halted.release();
             return;
         }
         RandomGenerator random = ThreadLocalRandom.current();
+        boolean awaited = System.nanoTime() - awaitedNanos < FULL_PACE.toNanos();
+        if (!awaited && random.nextInt(RELAXED_TURNS) > 0) {
+            afterAPause.execute(this::next);
+            return;
+        }
         Command transfer =
                 new Ledger.Transfer(
                         "a" + random.nextInt(ACCOUNTS),

@@ -6,12 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.Ledger;
 import io.ringfence.Ledger.Totals;
 import io.ringfence.multijvm.harness.Application;
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Workers;
 import io.ringfence.sample.LedgerNode;
 import java.net.URI;
 import java.nio.file.Path;
@@ -84,7 +86,11 @@ final class LedgerCluster implements AutoCloseable {
     }
 
     void start(String node) {
-        cluster.start(node, application, "-Dringfence.join=" + !initial.contains(node));
+        cluster.start(
+                node,
+                application,
+                "-Dringfence.join=" + !initial.contains(node),
+                "-Dledger.relaxed-turns=" + (Await.RELAXED ? Workers.RELAXED_INTERVALS : 1));
     }
 
     void add(String node) {

@@ -29,7 +29,7 @@ public final class Workers implements AutoCloseable {
     private static final Duration FULL_PACE_AFTER_A_WAIT = Duration.ofSeconds(1);
 
     /** A relaxed worker uses one of this many intervals. */
-    private static final int RELAXED_INTERVALS = 6;
+    public static final int RELAXED_INTERVALS = 6;
 
     /** When the test on this thread last waited for one of its loads. */
     private static final ThreadLocal<AtomicLong> AWAITED_NANOS =
