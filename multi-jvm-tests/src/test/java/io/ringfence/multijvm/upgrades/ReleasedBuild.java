@@ -13,8 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Ringfence as it was released, built from its commit: once, and kept below {@code target}.
@@ -118,7 +118,10 @@ public record ReleasedBuild(Path root) {
 
     /** Options of a JVM that runs its jar, and not today's. */
     List<String> jvm() {
-        return Stream.concat(NodeProcess.optionsOf(jar()).stream(), Stream.of("-jar", jar() + ""))
-                .toList();
+        List<String> options = new ArrayList<>(NodeProcess.optionsOf(jar()));
+        // The releases before the last one may not know this setting.
+        if (root.endsWith(COMMIT)) options.add(NodeProcess.databaseTemplate());
+        options.addAll(List.of("-jar", jar().toString()));
+        return options;
     }
 }
