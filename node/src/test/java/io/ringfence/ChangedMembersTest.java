@@ -8,7 +8,10 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.replica.Event;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,10 +110,7 @@ class ChangedMembersTest {
             first.awaitCaughtUp();
             second.crash();
             assertThat(first.changed(MemberChange.remove("r2"))).containsExactly("r1", "r3");
-            try (TestNode again = TestNode.start("r2", disk, new Counter(false), VOTERS)) {
-                again.join(first);
-                awaitRemoved(again);
-            }
+            assertExitsWithoutWriting(disk, first);
             try (TestNode back = TestNode.startJoining("r2", disk, VOTERS)) {
                 back.join(first);
                 assertThat(first.changed(MemberChange.add("r2"))).containsExactly("r1", "r3");
@@ -120,6 +120,21 @@ class ChangedMembersTest {
                 assertThat(back.status().role()).isEqualTo("follower");
             }
         }
+    }
+
+    /** Starts r2, which does not know yet that it was removed. */
+    private static void assertExitsWithoutWriting(Disk disk, TestNode member) {
+        EntryId removal = members(member).at();
+        // Only the leader that removed a replica still sends it the log for a while.
+        member.group().stepDown(TestNode.TIMEOUT).toCompletableFuture().join().orElseThrow();
+        List<Object> written = new CopyOnWriteArrayList<>();
+        disk.watch(written::add);
+        try (TestNode again = TestNode.start("r2", disk, new Counter(false), VOTERS)) {
+            again.join(member);
+            assertThat(awaitRemoved(again).cause()).contains("entry " + removal);
+        }
+        // A healthy replica may grant a vote at any time.
+        assertThat(written).allMatch(Event.VoteGranted.class::isInstance);
     }
 
     @Test
@@ -211,11 +226,12 @@ class ChangedMembersTest {
         return (Outcome.Done<Members>) outcome;
     }
 
-    private static void awaitRemoved(TestNode node) {
+    private static Removed awaitRemoved(TestNode node) {
         node.awaitEnd();
-        assertThat(CoordinatedShutdown.get(node.system()).getShutdownReason().orElseThrow())
-                .isInstanceOf(Removed.class);
+        var reason = CoordinatedShutdown.get(node.system()).getShutdownReason().orElseThrow();
+        assertThat(reason).isInstanceOf(Removed.class);
         assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.END);
+        return (Removed) reason;
     }
 
     @Test

@@ -33,14 +33,6 @@ public record Inspection(JsonNode json) {
         return json.required("remembers").textValue();
     }
 
-    /** The last events without votes, which a healthy replica may grant at any time. */
-    public List<String> lastButVotes() {
-        List<String> lines = new ArrayList<>();
-        json.required("last").forEach(line -> lines.add(line.textValue()));
-        lines.removeIf(line -> line.contains(" VoteGranted "));
-        return lines;
-    }
-
     public int events() {
         return json.required("events").intValue();
     }

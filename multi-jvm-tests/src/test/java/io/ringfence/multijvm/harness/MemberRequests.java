@@ -68,12 +68,6 @@ public record MemberRequests(Supplier<NodeClient> node) {
         return post(change, replicas(replica)).rejected().detail();
     }
 
-    /** The entry of the last membership change. */
-    public String changedAt() {
-        JsonNode members = outcome(() -> node.get().raw("GET", "/v1/members", new byte[0])).done();
-        return members.required("epoch").asText() + "/" + members.required("index").asText();
-    }
-
     private static String replicas(String... replicas) {
         return "{\"replicas\":[\"" + String.join("\",\"", replicas) + "\"]}";
     }

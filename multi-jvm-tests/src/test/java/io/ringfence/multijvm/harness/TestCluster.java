@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +48,6 @@ public final class TestCluster implements AutoCloseable {
     private final Path directory;
     private final Map<String, Node> places = new LinkedHashMap<>();
     private final String seeds;
-    private final Set<String> joining = new HashSet<>();
     // Copy-on-write, because the load reads it concurrently.
     private volatile Map<String, Node> nodes = Map.of();
     private final Optional<Network> network;
@@ -217,12 +215,6 @@ public final class TestCluster implements AutoCloseable {
         return snapshot(responsive());
     }
 
-    /** Starts a removed initial voter as a joining replica. */
-    public void startJoining(String replica) {
-        joining.add(replica);
-        start(replica);
-    }
-
     /**
      * SIGKILL to the JVM.
      *
@@ -285,8 +277,7 @@ public final class TestCluster implements AutoCloseable {
     public List<String> arguments(Node node) {
         List<String> words = new ArrayList<>(List.of("node"));
         words.addAll(List.of("--replica", node.replica()));
-        boolean founds = plan.replicas().contains(node.replica());
-        if (founds && !joining.contains(node.replica())) {
+        if (plan.replicas().contains(node.replica())) {
             words.addAll(List.of("--voters", String.join(",", plan.replicas())));
         } else {
             words.add(node.replica().startsWith("reader") ? "--reader" : "--join");

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
-import io.ringfence.multijvm.harness.Inspection;
 import io.ringfence.multijvm.harness.MemberRequests;
 import io.ringfence.multijvm.harness.Node;
-import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.ReplicaView;
-import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import java.time.Duration;
@@ -17,50 +14,14 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Restarts of replicas that were removed from their group. */
-@SharesCluster
+@Tag("release")
 class RemovedMembersIT {
     /** The clients' request timeout. */
     private static final Duration CLIENT = Duration.ofSeconds(10);
 
-    @RegisterExtension
-    static final ClusterExtension CLUSTER = new ClusterExtension(ClusterPlan.PATIENT);
-
     @Test
-    @DisplayName(
-            "M14 r2 was down when it was removed: it writes nothing, names the removing entry and"
-                    + " exits; then it joins again")
-    void aReplicaRemovedWhileDownExitsAndCanJoinAgain(TestCluster cluster) {
-        Node away = cluster.node("r2");
-        NodeClient client = cluster.node(cluster.awaitLeaderAt("r1").replica()).client();
-        client.put("k", "before").done();
-        cluster.awaitConverged(TestCluster.FORMING);
-        cluster.kill("r2");
-        assertThat(MemberRequests.of(cluster).change("remove", "r2")).containsExactly("r1", "r3");
-        String removal = MemberRequests.of(cluster).changedAt();
-        // Only the leader that removed a replica still sends it the log for a while.
-        client.lead("step-down", "").done();
-        List<String> before = Inspection.ofHealthy(away, cluster.directory()).lastButVotes();
-
-        cluster.start("r2");
-        assertThat(away.process().exitCode(TestCluster.FORMING)).isZero();
-        assertThat(removals(away)).hasSize(1).first().asString().contains("entry " + removal);
-        assertThat(Inspection.ofHealthy(away, cluster.directory()).lastButVotes())
-                .isNotEmpty()
-                .isEqualTo(before);
-
-        cluster.startJoining("r2");
-        MemberRequests members = MemberRequests.of(cluster);
-        assertThat(members.change("add", "r2")).containsExactly("r1", "r3");
-        assertThat(members.change("promote", "r2")).containsExactly("r1", "r2", "r3");
-        cluster.awaitConverged(TestCluster.FORMING);
-        assertThat(away.client().get("k", "local").done().text()).isEqualTo("before");
-    }
-
-    @Test
-    @Tag("release")
     @DisplayName(
             "M15 r4, r5 and r6 replaced r1, r2 and r3: these return empty, with their old voters,"
                     + " and bootstrap no group")
