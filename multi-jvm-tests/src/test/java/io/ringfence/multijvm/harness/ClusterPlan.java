@@ -135,8 +135,9 @@ public record ClusterPlan(
     /** The JVM options of that replica's node. */
     List<String> jvmOf(String replica) {
         if (!clocks.containsKey(replica)) return jvm;
+        // The plan's options may end with a main class.
         List<String> all = new ArrayList<>(jvm);
-        all.add("-Dringfence.clock-offset=" + clocks.get(replica).toMillis() + "ms");
+        all.add(0, "-Dringfence.clock-offset=" + clocks.get(replica).toMillis() + "ms");
         return all;
     }
 }

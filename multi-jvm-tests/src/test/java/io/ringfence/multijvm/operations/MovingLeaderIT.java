@@ -8,28 +8,27 @@ import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Incarnations;
 import io.ringfence.multijvm.harness.Incarnations.Incarnation;
 import io.ringfence.multijvm.harness.Leadership;
+import io.ringfence.multijvm.harness.MixedPlan;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
-import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
 import io.ringfence.sample.Counting;
-import java.io.File;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator transfers leadership under load, in actor systems that also have other work. */
+@SharesCluster
 class MovingLeaderIT {
     private static final int MOVES = Integer.getInteger("moves", 4);
 
@@ -49,29 +48,10 @@ class MovingLeaderIT {
 
     @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(plan());
 
+    /** A run that measures has nodes without TLS. */
     private static ClusterPlan plan() {
-        Path tests = Path.of("target", "test-classes").toAbsolutePath();
-        return ClusterPlan.three("moving")
-                .patient()
-                .withConfig("counting.conf")
-                // The jar's manifest sets the first of these for a JVM that is started with -jar.
-                .withJvm(
-                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                        "-cp",
-                        String.join(
-                                File.pathSeparator,
-                                NodeProcess.jar().toString(),
-                                tests.toString(),
-                                sharding()),
-                        "io.ringfence.app.Main");
-    }
-
-    /** The Cluster Sharding jar, which the application supplies. */
-    private static String sharding() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(jar -> jar.contains("akka-cluster-sharding_"))
-                .findFirst()
-                .orElseThrow();
+        if (Await.RELAXED) return MixedPlan.PLAN;
+        return MixedPlan.withSharding(ClusterPlan.three("moving").patient());
     }
 
     @Test

@@ -6,19 +6,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
-import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.MixedPlan;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Timestamps and leases on nodes whose clocks all differ. */
+@SharesCluster(last = true)
 class TimestampIT {
     private static final Duration AT_MOST = TestCluster.FAILOVER;
     private static final int TAKEN_BETWEEN = 40;
@@ -26,15 +27,7 @@ class TimestampIT {
     /** Far above the lease's 3 s, and far below the clock skew. */
     private static final Duration END = TestCluster.FORMING;
 
-    @RegisterExtension
-    static final ClusterExtension CLUSTER =
-            new ClusterExtension(
-                    ClusterPlan.three("clocks")
-                            .patient()
-                            .withClocks(
-                                    Map.of(
-                                            "r2", Duration.ofMinutes(-20),
-                                            "r3", Duration.ofMinutes(-50))));
+    @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(MixedPlan.PLAN);
 
     @Test
     @DisplayName(

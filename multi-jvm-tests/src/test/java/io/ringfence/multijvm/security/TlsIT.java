@@ -9,11 +9,13 @@ import io.ringfence.http.tls.Tls;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.HeapWatch;
+import io.ringfence.multijvm.harness.MixedPlan;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
+import io.ringfence.multijvm.harness.SharesCluster;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.TlsPlan;
 import io.ringfence.multijvm.harness.load.Tally;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that use only TLS, and unauthorized peers at their ports. */
+@SharesCluster
 class TlsIT {
     private static final Duration JOIN = TestCluster.FORMING;
 
@@ -45,9 +48,9 @@ class TlsIT {
     private static final int ROUNDS = Integer.getInteger("rounds", 1);
     private static final String DOWNING = "is downing";
 
-    private static final TlsPlan TLS = TlsPlan.make("tls");
+    private static final TlsPlan TLS = MixedPlan.TLS;
 
-    @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(TLS.plan());
+    @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(MixedPlan.PLAN);
 
     @Test
     @DisplayName("with TLS a killed leader is replaced, and nothing is lost")
