@@ -95,9 +95,11 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <!-- These tests often wait, and each JVM has to warm up. So their classes run concurrently in one JVM. -->
+                    <!-- The classes that wait longest have an @Order, so that none of them waits alone at the end. -->
                     <properties>
                         <configurationParameters>
                             junit.jupiter.execution.parallel.enabled = true
+                            junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
                             junit.jupiter.execution.parallel.mode.classes.default = concurrent
                             junit.jupiter.execution.parallel.config.strategy = fixed
                             junit.jupiter.execution.parallel.config.fixed.parallelism = 5

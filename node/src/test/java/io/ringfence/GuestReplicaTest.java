@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica in the cluster of an application that controls discovery and bootstrap. */
 @Tag("ci")
+@Order(1)
 class GuestReplicaTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

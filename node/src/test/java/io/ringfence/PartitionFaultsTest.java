@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Four partitions on four nodes in this JVM, so that each partition lacks one node. */
 @Tag("ci")
+@Order(1)
 class PartitionFaultsTest {
     private static final List<String> NODES = List.of("r1", "r2", "r3", "r4");
     private static final String SETTINGS =

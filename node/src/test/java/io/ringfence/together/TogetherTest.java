@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * one.
  */
 @Tag("ci")
+@Order(1)
 class TogetherTest {
     private static final String REPEAT =
             "mvn test -pl node -am -Dtest=TogetherTest -Dsurefire.failIfNoSpecifiedTests=false";
