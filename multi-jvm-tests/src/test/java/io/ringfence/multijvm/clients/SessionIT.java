@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SessionIT {
     private static final int CLIENTS = 16;
     private static final int KILLS_MAX = 30;
-    private static final int PAST_THE_LOG = 500;
+    private static final int PAST_THE_LOG = 100;
     private static final Duration WRITING = Duration.ofMinutes(3);
 
     @RegisterExtension

@@ -7,6 +7,7 @@ import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.MixedPlan;
+import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.ReplicaView;
 import io.ringfence.multijvm.harness.Report;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Timestamps and leases on nodes whose clocks all differ. */
+/** Timestamps and leases on nodes whose clocks all differ, and which use TLS. */
 @SharesCluster(last = true)
 class TimestampIT {
     private static final Duration AT_MOST = TestCluster.FAILOVER;
@@ -43,6 +44,7 @@ class TimestampIT {
             Await.done("a key is attached to the lease", () -> attach(client));
             cluster.kill(right.replica());
             load.awaitMore(TAKEN_BETWEEN, right.servingEpoch());
+            awaitExitNoticed(cluster, cluster.node(right.replica()));
             cluster.await("the key is gone", END, () -> client.get("alive").isRejected(404));
             cluster.await("b has the lease", END, () -> acquire(client, "b", 60_000).isDone());
 
@@ -57,6 +59,17 @@ class TimestampIT {
             assertThat(taken.violation()).isEmpty();
             assertThat(taken.epochs()).isGreaterThanOrEqualTo(3);
         }
+    }
+
+    /** The idle connection detects an exit over TLS too, so the failover waits for no timeout. */
+    private static void awaitExitNoticed(TestCluster cluster, Node killed) {
+        String seen = "the process at akka://ringfence@" + killed.address() + " has ended";
+        cluster.await(
+                "both others say: " + seen,
+                AT_MOST,
+                () ->
+                        cluster.others(killed.replica()).stream()
+                                .allMatch(node -> node.linesWith(seen) > 0));
     }
 
     private static void assertHealthNamesTheOuterClocks(TestCluster cluster) {

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes that use only TLS, and unauthorized peers at their ports. */
+/**
+ * Nodes that use only TLS, and unauthorized peers at their ports. {@code TimestampIT} kills their
+ * leaders.
+ */
 @SharesCluster
 class TlsIT {
     private static final Duration JOIN = TestCluster.FORMING;
@@ -51,32 +54,6 @@ class TlsIT {
     private static final TlsPlan TLS = MixedPlan.TLS;
 
     @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(MixedPlan.PLAN);
-
-    @Test
-    @DisplayName("with TLS a killed leader is replaced, and nothing is lost")
-    void aLeaderIsReplaced(TestCluster cluster) {
-        ReplicaView first = cluster.awaitConverged(TestCluster.FORMING);
-        Node killed = cluster.node(first.replica());
-        try (WriteLoad load = WriteLoad.start(cluster, "tls-kill", 4, 50)) {
-            load.awaitMore(50, TestCluster.FAILOVER);
-            cluster.kill(first.replica());
-            load.awaitAcknowledgedAbove(first.servingEpoch(), TestCluster.FAILOVER);
-            load.awaitMore(50, TestCluster.FAILOVER);
-            Tally tally = load.stop();
-            Duration gap = tally.gapAfter(first.servingEpoch());
-            Report.line("by TLS, leader killed: nothing acknowledged for %d ms", gap.toMillis());
-            // The idle connection detects the exit over TLS too, so failover waits for no timeout.
-            String seen = "the process at akka://ringfence@" + killed.address() + " has ended";
-            cluster.await(
-                    "both others say: " + seen,
-                    TestCluster.FAILOVER,
-                    () ->
-                            cluster.others(first.replica()).stream()
-                                    .allMatch(node -> node.linesWith(seen) > 0));
-            cluster.start(first.replica());
-            tally.verify(cluster);
-        }
-    }
 
     @Test
     @DisplayName("a peer without a certificate of the CA, or of the cluster, never joins")
