@@ -154,7 +154,6 @@
             <properties>
                 <stories/>
                 <stories.excluded>promise,release,soak</stories.excluded>
-                <stories.parallelism>3</stories.parallelism>
                 <loads.relaxed>true</loads.relaxed>
                 <stories.parallel>true</stories.parallel>
             </properties>
