@@ -2,90 +2,41 @@ package io.ringfence.multijvm.upgrades;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ringfence.multijvm.harness.BuildsAhead;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.ReplicaView;
-import io.ringfence.multijvm.harness.Terminal;
 import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Ringfence as it was released, built from its commit: once, and kept below {@code target}.
+ * Ringfence as it was released, built from its commit by {@link ReleaseBuilder}.
  *
  * @param root of the checkout
  */
 public record ReleasedBuild(Path root) {
-    /** What today's build has to go on with. A release puts its own here. */
-    private static final String COMMIT = "95d03993";
-
-    private static final Path BUILDS = Path.of("target", "released").toAbsolutePath();
-    private static final Duration GIT = Duration.ofMinutes(1);
-    private static final Duration BUILD = Duration.ofMinutes(30);
-
     /** What an operator waits for another leader. */
     private static final Duration OPERATOR = Duration.ofSeconds(60);
 
     /** Skips the test where there is no history to build it from. */
     public static ReleasedBuild get() throws IOException {
-        return of(COMMIT);
+        return of(ReleaseBuilder.LAST_RELEASE);
     }
 
     /** The same of another commit, which knows less than today's build. */
-    public static synchronized ReleasedBuild of(String commit) throws IOException {
-        Path built = BUILDS.resolve(commit);
-        if (!Files.exists(built)) {
-            Files.createDirectories(BUILDS);
-            build(commit, Files.createTempDirectory(BUILDS, "unfinished"), built);
-        }
-        return new ReleasedBuild(built);
-    }
-
-    private static void build(String commit, Path directory, Path built) throws IOException {
-        boolean known = run("git cat-file -e " + commit + "^{commit}", BUILDS, "history", GIT);
+    public static ReleasedBuild of(String commit) throws IOException {
+        Optional<Path> built = ReleaseBuilder.build(commit);
         assumeTrue(
-                known,
+                built.isPresent(),
                 "not in this checkout's history: the released commit "
                         + commit
                         + ", whose nodes this story needs. A whole clone has it.");
-        String archive = "git -C ../../.. archive --output='%s/released.tar' %s";
-        check(run(archive.formatted(directory, commit), BUILDS, "archive", GIT));
-        check(run("tar xf released.tar", directory, "unpack", GIT));
-        // The linter takes most of the time of a build, and changes no class.
-        Path pom = directory.resolve("pom.xml");
-        Files.writeString(pom, Files.readString(pom).replaceAll("<arg>-Xplugin:ErrorProne.*", ""));
-        // The module that makes the jar of a node, and the one that it does not depend on.
-        String module = Files.exists(directory.resolve("app")) ? "app,testkit" : "node";
-        // Only the comparison of the API needs the starter.
-        if (commit.equals(COMMIT)) module += ",spring-boot-starter";
-        // What it needs the build of these tests has fetched already, or else Maven does.
-        String maven =
-                "%s/bin/mvn -B -ntp package -pl %s -am -Dmaven.test.skip -Dmaven.repo.local='%s'"
-                        .formatted(
-                                System.getProperty("maven.home"),
-                                module,
-                                System.getProperty("localRepository"));
-        check(run(BuildsAhead.WHEN_IDLE + maven, directory, "build", BUILD));
-        Files.move(directory, built, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    private static boolean run(String command, Path directory, String name, Duration atMost) {
-        Terminal terminal = Terminal.run(command, directory, name);
-        try {
-            return terminal.exitCode(atMost) == 0;
-        } finally {
-            terminal.kill();
-        }
-    }
-
-    private static void check(boolean done) {
-        if (!done) throw new AssertionError("the release cannot be built: see " + BUILDS);
+        return new ReleasedBuild(built.orElseThrow());
     }
 
     void start(TestCluster cluster, Node node) {
@@ -120,7 +71,7 @@ public record ReleasedBuild(Path root) {
     List<String> jvm() {
         List<String> options = new ArrayList<>(NodeProcess.optionsOf(jar()));
         // The releases before the last one may not know this setting.
-        if (root.endsWith(COMMIT)) options.add(NodeProcess.databaseTemplate());
+        if (root.endsWith(ReleaseBuilder.LAST_RELEASE)) options.add(NodeProcess.databaseTemplate());
         options.addAll(List.of("-jar", jar().toString()));
         return options;
     }
