@@ -4,6 +4,8 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.protocol.Roster;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -71,6 +73,17 @@ public record Group<S, C, R>(
      */
     public static <S, C, E, R> Group<S, C, R> of(String name, EventSourced<S, C, E, R> machine) {
         return of(name, new EventSourcedMachine<>(machine));
+    }
+
+    /**
+     * Creates a group for one or more kinds of entity. It has one partition, unless you call {@link
+     * #withPartitions}. A later release may add kinds.
+     *
+     * @throws IllegalArgumentException if two kinds have the same name, or take the same command
+     */
+    public static Group<?, ?, ?> of(String name, Entity<?, ?, ?, ?>... kinds) {
+        return new Group<>(
+                name, new EventSourcedMachine<>(EntityMachine.of(List.of(kinds))), List.of(), 1);
     }
 
     public Group<S, C, R> withVoters(String... replicas) {

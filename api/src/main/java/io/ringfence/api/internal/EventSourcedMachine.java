@@ -95,6 +95,10 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     /** See {@link MachineFormats#with}. */
     EventSourcedMachine<S, C, E, R> with(
             Supplier<MissingFields> stored, Codec<C, R> commands, SnapshotCodec<S> state) {
+        if (definition instanceof MachineOfKinds<S, C, E, R> kinds) {
+            MachineOfKinds<S, C, E, R> bound = kinds.with(stored);
+            return new EventSourcedMachine<>(bound, bound.codec(), events, state, partition);
+        }
         return new EventSourcedMachine<>(
                 definition, commands, JsonFormat.with(stored, events), state, partition);
     }
@@ -185,6 +189,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     /** Whether the state machine overrides {@link EventSourced#onTimer}. */
     public boolean hasTimers() {
+        if (definition instanceof MachineOfKinds<S, C, E, R> kinds) return kinds.hasTimers();
         try {
             return !definition
                     .getClass()
@@ -287,7 +292,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return "the event " + event.getClass().getName();
     }
 
-    private static EncodingFailure failure(String what, Throwable cause) {
+    public static EncodingFailure failure(String what, Throwable cause) {
         return new EncodingFailure(what + " (" + FailureText.withClass(cause) + ")", cause);
     }
 

@@ -9,6 +9,7 @@ import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Finds out which data formats the codecs of a state machine have: see {@link JsonFormat}. */
@@ -38,6 +39,8 @@ public final class MachineFormats {
     }
 
     public static ReleaseTypes types(StateMachine<?, ?, ?> machine) {
+        Optional<MachineOfKinds<?, ?, ?, ?>> kinds = MachineOfKinds.in(machine);
+        if (kinds.isPresent()) return kinds.get().types();
         EventCodec<?> events =
                 machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
                         ? sourced.events()
@@ -48,7 +51,7 @@ public final class MachineFormats {
 
     /** False for a user's own codec. */
     public static boolean isJson(Codec<?, ?> codec) {
-        return json(codec) != null;
+        return json(codec) != null || codec instanceof MachineOfKinds.Commands;
     }
 
     /** Null for a user's own codec. */

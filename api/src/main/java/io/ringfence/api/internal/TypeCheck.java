@@ -9,6 +9,7 @@ import io.ringfence.api.internal.codec.MappedSnapshots;
 import io.ringfence.api.internal.codec.TypeWalk;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds, before a group starts, the types of its state machine whose values cannot be stored. */
@@ -17,6 +18,8 @@ public final class TypeCheck {
 
     /** One sentence for each problem, with its path and what to do; empty when there is none. */
     public static List<String> problems(StateMachine<?, ?, ?> machine) {
+        Optional<MachineOfKinds<?, ?, ?, ?>> kinds = MachineOfKinds.in(machine);
+        if (kinds.isPresent()) return kinds.get().problems();
         Set<String> problems = new LinkedHashSet<>();
         SnapshotCodec<?> snapshots = machine.snapshots();
         if (snapshots instanceof MappedSnapshots<?, ?> mapped) snapshots = mapped.codec();

@@ -1,6 +1,7 @@
 package io.ringfence.internal.context;
 
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MachineOfKinds;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.protocol.effects.EncodedDecision;
@@ -20,6 +21,10 @@ public record TypeLimits(TypeReaders readers, TypeGate gate) {
             EncodedDecision<?> decision, EventSourcedMachine<?, ?, ?, ?> machine) {
         for (Object event : decision.decoded()) {
             Optional<String> why = why("an event", ReleaseTypes.EVENTS, event);
+            // The event of an entity contains its state.
+            if (why.isEmpty() && machine.definition() instanceof MachineOfKinds) {
+                why = why("the state", ReleaseTypes.STATE, event);
+            }
             if (why.isPresent()) return why;
         }
         if (!gate.isOpen(ReleaseTypes.COMMANDS)) {

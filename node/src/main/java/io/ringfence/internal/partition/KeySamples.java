@@ -3,6 +3,8 @@ package io.ringfence.internal.partition;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MachineOfKinds;
+import io.ringfence.api.internal.codec.ReleaseTypes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -73,7 +75,14 @@ final class KeySamples {
                         .findTypeParameters(EventSourced.class)[1]
                         .getRawClass();
         SortedMap<String, String> keys = new TreeMap<>();
-        for (Class<?> kind : kinds(commands)) {
+        List<Class<?>> declared =
+                machine.definition() instanceof MachineOfKinds<?, ?, ?, ?> entities
+                        ? entities.kindTypes().values().stream()
+                                .flatMap(
+                                        each -> kinds(each.classOf(ReleaseTypes.COMMANDS)).stream())
+                                .toList()
+                        : kinds(commands);
+        for (Class<?> kind : declared) {
             for (UnaryOperator<String> text : TEXTS) {
                 if (new KeySamples(text).addTo(keys, machine, kind)) break;
             }

@@ -76,6 +76,11 @@ public final class JsonType<T> {
                 () -> MissingFields.UNSHAPED);
     }
 
+    /** Another type with the same modules and form. */
+    <U> JsonType<U> other(Type type) {
+        return of(mappers, form, type);
+    }
+
     JsonType<T> in(int format) {
         boolean wanted = !Feature.ORDERED_JSON.isActive(format);
         return wanted == first ? this : new JsonType<>(mappers, form, declared, wanted, missing);

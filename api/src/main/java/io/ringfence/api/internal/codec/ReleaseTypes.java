@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +27,7 @@ public final class ReleaseTypes {
     public static final String EVENTS = "events";
     public static final String REPLIES = "replies";
     public static final String STATE = "state";
+    public static final List<String> ROLES = List.of(STATE, EVENTS, COMMANDS, REPLIES);
 
     /** Of a state machine whose codecs are all its own. */
     public static final ReleaseTypes NONE = new ReleaseTypes(new ShapeWalk(), Set.of(), List.of());
@@ -70,6 +72,32 @@ public final class ReleaseTypes {
                 commands == null ? List.of() : ShapeWalk.kotlinFieldsOf(commands.command()));
     }
 
+    /**
+     * The types of a group of entities.
+     *
+     * @param parts finds the user's value for a role in a value of the adapter
+     */
+    public static ReleaseTypes ofKinds(
+            SortedMap<String, KindTypes<?, ?, ?, ?>> kinds,
+            BiFunction<String, Object, Optional<KindTypes.Part>> parts,
+            Set<String> retired) {
+        ShapeWalk walk = new ShapeWalk();
+        for (String role : ROLES) {
+            walk.add(
+                    role,
+                    kinds,
+                    (value, test) ->
+                            parts.apply(role, value)
+                                    .filter(part -> test.test(part.kind(), part.value()))
+                                    .isPresent());
+        }
+        List<KotlinField> sent =
+                kinds.values().stream()
+                        .flatMap(kind -> ShapeWalk.kotlinFieldsOf(kind.command()).stream())
+                        .toList();
+        return new ReleaseTypes(walk, retired, sent);
+    }
+
     public boolean hasKotlin() {
         return !walk.kotlinFields().isEmpty();
     }
@@ -101,8 +129,8 @@ public final class ReleaseTypes {
         if (shape.hasTypesOf(stored)) return lostDefaults(stored).toList();
         Stream<String> unreadable =
                 TypeComparison.of(stored, shape).gaps().stream()
-                        .filter(gap -> !retired.contains(gap.name()))
-                        .map(ReleaseTypes::refusal);
+                        .filter(gap -> isPermanent(gap) || !retired.contains(gap.name()))
+                        .map(this::refusal);
         return Stream.of(unreadable, unusableAdditions(stored), lostDefaults(stored))
                 .flatMap(all -> all)
                 .distinct()
@@ -134,11 +162,18 @@ public final class ReleaseTypes {
                                         + " null, 0, false or empty");
     }
 
-    private static String refusal(Gap gap) {
+    /** No snapshot rewrites an idle entity, so its state may have any earlier shape. */
+    private boolean isPermanent(Gap gap) {
+        return walk.isOfEntities() && gap.role().equals(STATE);
+    }
+
+    private String refusal(Gap gap) {
         String retire =
-                ". If no stored data contains it any more, list \""
-                        + gap.name()
-                        + "\" in retired()";
+                isPermanent(gap)
+                        ? ". It cannot be retired, because an idle entity may contain it"
+                        : ". If no stored data contains it any more, list \""
+                                + gap.name()
+                                + "\" in retired()";
         if (gap.member().equals(ShapeWalk.AS_TEXT)) {
             return gap.owner()
                     + " is the key of a map, and has lost its constructor that takes a String: keep"

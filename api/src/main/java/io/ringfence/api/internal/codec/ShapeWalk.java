@@ -54,7 +54,7 @@ final class ShapeWalk {
     }
 
     /** Roles with different mappers may write one class differently. A kind may be a choice too. */
-    private record Known(JsonMapper mapper, JavaType type, Form form) {}
+    private record Known(JsonMapper mapper, JavaType type, Form form, String prefix) {}
 
     /**
      * The value of a field that is null and left out, which a reader of Kotlin may still reject.
@@ -69,6 +69,9 @@ final class ShapeWalk {
     private JsonType<?> root;
     private JsonMapper mapper;
     private int depth;
+
+    /** Precedes the names of an entity's types, which other kinds may use too. */
+    private String prefix = "";
 
     static Collection<KotlinField> kotlinFieldsOf(JsonType<?> root) {
         if (!seesKotlin(root.type())) return List.of();
@@ -94,6 +97,24 @@ final class ShapeWalk {
         mapper = root.mapper();
         if (types.isEmpty()) define(TypeGraph.ROOT, Form.RECORD, (value, test) -> false);
         types.get(TypeGraph.ROOT).members().put(role, nameOf(root.type(), role));
+    }
+
+    /** Adds a role as a choice among the kinds of entity. */
+    void add(String role, SortedMap<String, KindTypes<?, ?, ?, ?>> kinds, Parts ofKind) {
+        if (types.isEmpty()) define(TypeGraph.ROOT, Form.RECORD, (value, test) -> false);
+        types.get(TypeGraph.ROOT).members().put(role, role);
+        SortedMap<String, String> members = define(role, Form.CHOICE, ofKind);
+        kinds.forEach(
+                (name, kind) -> {
+                    root = kind.of(role);
+                    mapper = root.mapper();
+                    prefix = name + ":";
+                    members.put(name, nameOf(root.type(), prefix + role));
+                });
+    }
+
+    boolean isOfEntities() {
+        return !prefix.isEmpty();
     }
 
     TypeGraph graph() {
@@ -289,12 +310,12 @@ final class ShapeWalk {
 
     /** Null unless the type has been described in that form. */
     private String known(JavaType type, Form form) {
-        return names.get(new Known(mapper, type, form));
+        return names.get(new Known(mapper, type, form, prefix));
     }
 
     private String newName(JavaType type, Form form) {
-        String name = unique(type.getRawClass().getSimpleName());
-        names.put(new Known(mapper, type, form), name);
+        String name = unique(prefix + type.getRawClass().getSimpleName());
+        names.put(new Known(mapper, type, form, prefix), name);
         return name;
     }
 

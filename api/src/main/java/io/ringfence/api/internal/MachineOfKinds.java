@@ -1,0 +1,39 @@
+package io.ringfence.api.internal;
+
+import io.ringfence.api.Codec;
+import io.ringfence.api.Partitioned;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.codec.KindTypes;
+import io.ringfence.api.internal.codec.MissingFields;
+import io.ringfence.api.internal.codec.ReleaseTypes;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+
+/** A state machine that consists of kinds of entity, each with JSON types of its own. */
+public interface MachineOfKinds<S, C, E, R> extends Partitioned<S, C, E, R> {
+    /** The types by the names of the kinds. */
+    SortedMap<String, KindTypes<?, ?, ?, ?>> kindTypes();
+
+    ReleaseTypes types();
+
+    /** See {@link TypeCheck#problems}. */
+    List<String> problems();
+
+    /** Whether any kind handles timers. */
+    boolean hasTimers();
+
+    /** An equal state machine that reads and writes by the defaults that a group has stored. */
+    MachineOfKinds<S, C, E, R> with(Supplier<MissingFields> stored);
+
+    /** Marks the codec of such a state machine, whose commands are JSON. */
+    interface Commands<C, R> extends Codec<C, R> {}
+
+    static Optional<MachineOfKinds<?, ?, ?, ?>> in(StateMachine<?, ?, ?> machine) {
+        return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
+                        && sourced.definition() instanceof MachineOfKinds<?, ?, ?, ?> kinds
+                ? Optional.of(kinds)
+                : Optional.empty();
+    }
+}

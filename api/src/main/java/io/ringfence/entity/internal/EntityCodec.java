@@ -1,0 +1,120 @@
+package io.ringfence.entity.internal;
+
+import io.ringfence.api.EventCodec;
+import io.ringfence.api.JsonCodec;
+import io.ringfence.api.internal.MachineOfKinds;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Writes a command or a reply as a JSON object whose only field is named like its kind, such as
+ * {@code {"account":{"Open":{"name":"ann"}}}}. Queries of the adapter are in the field {@code @}.
+ * Each replica encodes a state for each write, so states are frames, which start with the byte 1.
+ */
+final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> {
+    private static final String QUERY = "@";
+    private static final EventCodec<EntityQuery> QUERIES = JsonCodec.events(EntityQuery.class);
+    private static final byte[] STATE = {'S'};
+    private static final byte[] DELETED = {'D'};
+
+    private record Field(String name, byte[] json) {}
+
+    private final Kinds kinds;
+
+    EntityCodec(Kinds kinds) {
+        this.kinds = kinds;
+    }
+
+    @Override
+    public byte[] encodeCommand(Object command) {
+        if (command instanceof EntityQuery query) return object(QUERY, QUERIES.encode(query));
+        Kind<?, ?, ?, ?> kind = kinds.taking(command);
+        return object(kind.name(), kind.encodeCommand(command));
+    }
+
+    @Override
+    public Object decodeCommand(byte[] bytes) {
+        Field field = field(bytes);
+        return field.name().equals(QUERY)
+                ? QUERIES.decode(field.json())
+                : kinds.named(field.name()).decodeCommand(field.json());
+    }
+
+    @Override
+    public byte[] encodeReply(EntityReply reply) {
+        if (reply instanceof EntityReply.State state) {
+            return Frames.join(
+                    state.deleted() ? DELETED : STATE, Frames.bytes(state.id()), state.json());
+        }
+        EntityReply.Reply decided = (EntityReply.Reply) reply;
+        return object(decided.kind(), kinds.named(decided.kind()).encodeReply(decided.value()));
+    }
+
+    @Override
+    public EntityReply decodeReply(byte[] bytes) {
+        if (bytes.length > 0 && bytes[0] == STATE.length) {
+            List<byte[]> parts = Frames.split(bytes, 3);
+            return new EntityReply.State(
+                    Frames.text(parts.get(1)), parts.get(2), Arrays.equals(parts.get(0), DELETED));
+        }
+        Field field = field(bytes);
+        return new EntityReply.Reply(
+                field.name(), kinds.named(field.name()).decodeReply(field.json()));
+    }
+
+    /** The name of a kind is ASCII, and needs no escapes. */
+    private static byte[] object(String name, byte[] json) {
+        byte[] bytes = new byte[name.length() + json.length + 5];
+        int at = 0;
+        bytes[at++] = '{';
+        bytes[at++] = '"';
+        for (int i = 0; i < name.length(); i++) bytes[at++] = (byte) name.charAt(i);
+        bytes[at++] = '"';
+        bytes[at++] = ':';
+        System.arraycopy(json, 0, bytes, at, json.length);
+        bytes[bytes.length - 1] = '}';
+        return bytes;
+    }
+
+    /** Leaves the value to the codec of its kind, which has faster ways than a JSON parser. */
+    private static Field field(byte[] bytes) {
+        int name = after('"', bytes, after('{', bytes, 0));
+        int quote = name;
+        while (quote < bytes.length && bytes[quote] != '"') quote++;
+        int value = after(':', bytes, quote + 1);
+        int end = bytes.length - 1;
+        while (isSpace(bytes[end])) end--;
+        if (bytes[end] != '}') throw malformed();
+        return new Field(
+                new String(bytes, name, quote - name, StandardCharsets.UTF_8),
+                Arrays.copyOfRange(bytes, value, end));
+    }
+
+    private static int after(char expected, byte[] bytes, int from) {
+        int at = from;
+        while (at < bytes.length && isSpace(bytes[at])) at++;
+        if (at >= bytes.length || bytes[at] != expected) throw malformed();
+        return at + 1;
+    }
+
+    private static boolean isSpace(byte b) {
+        return b == ' ' || b == '\n' || b == '\r' || b == '\t';
+    }
+
+    private static IllegalArgumentException malformed() {
+        return new IllegalArgumentException(
+                "expected a JSON object whose only field is named like a kind of entity");
+    }
+
+    /** Equal for the same types, so that the clients of one kind share their actors. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof EntityCodec that && kinds.types().equals(that.kinds.types());
+    }
+
+    @Override
+    public int hashCode() {
+        return kinds.types().hashCode();
+    }
+}

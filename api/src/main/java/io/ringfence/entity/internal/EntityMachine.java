@@ -1,0 +1,208 @@
+package io.ringfence.entity.internal;
+
+import io.ringfence.api.Codec;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.EventCodec;
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.MachineOfKinds;
+import io.ringfence.api.internal.codec.KindTypes;
+import io.ringfence.api.internal.codec.MissingFields;
+import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.entity.internal.store.EntitySnapshots;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Several kinds of entity as one partitioned state machine. Its commands are those of the kinds, or
+ * an {@link EntityQuery}, and its keys are {@link EntityIds}.
+ */
+public final class EntityMachine
+        implements MachineOfKinds<EntityMap, Object, EntityEvent, EntityReply> {
+    private final Kinds kinds;
+
+    private EntityMachine(Kinds kinds) {
+        this.kinds = kinds;
+    }
+
+    /** Throws {@link IllegalArgumentException} if the kinds cannot share a group. */
+    public static EntityMachine of(List<? extends Entity<?, ?, ?, ?>> kinds) {
+        return new EntityMachine(new Kinds(kinds.stream().map(Kind::of)));
+    }
+
+    /** Empty unless the state machine is that of a group of entities. */
+    public static Optional<EntityMachine> in(StateMachine<?, ?, ?> machine) {
+        return MachineOfKinds.in(machine).map(EntityMachine.class::cast);
+    }
+
+    public Kinds kinds() {
+        return kinds;
+    }
+
+    @Override
+    public String key(Object command) {
+        return command instanceof EntityQuery.Read read
+                ? read.id()
+                : kinds.taking(command).idOf(command);
+    }
+
+    @Override
+    public EntityMap empty() {
+        return EntityMap.empty();
+    }
+
+    @Override
+    public Decision<EntityEvent, EntityReply> decide(
+            EntityMap entities, Context context, Object command) {
+        Kind<?, ?, ?, ?> kind = kinds.taking(command);
+        return new LoadedEntity<>(kind, kind.idOf(command), entities).decide(context, command);
+    }
+
+    @Override
+    public Decision<EntityEvent, EntityReply> onTimer(
+            EntityMap entities, Context context, String timer) {
+        String id = EntityIds.ownerOf(timer);
+        return new LoadedEntity<>(kinds.ofId(id), id, entities)
+                .onTimer(context, EntityIds.nameOf(timer));
+    }
+
+    @Override
+    public EntityMap apply(EntityMap entities, EntityEvent event) {
+        return switch (event.write()) {
+            case NONE -> entities;
+            case PUT -> entities.with(event.id(), event.value().length == 0 ? null : event.value());
+            case DELETE -> entities.with(event.id(), null);
+        };
+    }
+
+    @Override
+    public EntityReply query(EntityMap entities, Context context, Object query) {
+        if (!(query instanceof EntityQuery.Read read)) {
+            return MachineOfKinds.super.query(entities, context, query);
+        }
+        byte[] json = StoredEntity.of(entities.get(read.id())).state();
+        return kinds.ofId(read.id()).forClient(new EntityReply.State(read.id(), json, false));
+    }
+
+    @Override
+    public Optional<EntityReply> change(
+            EntityMap before, Context context, List<EntityEvent> events, EntityMap after) {
+        EntityEvent last = events.get(events.size() - 1);
+        boolean deleted = last.write() == EntityEvent.Write.DELETE;
+        if (!deleted && !last.hasEvent()) return Optional.empty();
+        return Optional.of(
+                new EntityReply.State(last.id(), StoredEntity.of(last.value()).state(), deleted));
+    }
+
+    @Override
+    public Function<EntityReply, Optional<EntityReply>> watched(Object query) {
+        if (!(query instanceof EntityQuery.Follow follow)) {
+            throw new IllegalArgumentException("use EntityClient.watch to follow an entity");
+        }
+        Set<String> ids = new HashSet<>(follow.ids());
+        return change ->
+                change instanceof EntityReply.State state && ids.contains(state.id())
+                        ? Optional.of(kinds.ofId(state.id()).forClient(state))
+                        : Optional.empty();
+    }
+
+    @Override
+    public int version() {
+        return entities().stream().mapToInt(Entity::version).max().orElseThrow();
+    }
+
+    @Override
+    public Set<String> retired() {
+        return entities().stream()
+                .flatMap(each -> each.retired().stream())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Codec<Object, EntityReply> codec() {
+        return new EntityCodec(kinds);
+    }
+
+    @Override
+    public EventCodec<EntityEvent> events() {
+        return EntityEvent.CODEC;
+    }
+
+    @Override
+    public SnapshotCodec<EntityMap> snapshots() {
+        return new EntitySnapshots();
+    }
+
+    @Override
+    public SortedMap<String, KindTypes<?, ?, ?, ?>> kindTypes() {
+        return kinds.types();
+    }
+
+    @Override
+    public ReleaseTypes types() {
+        return ReleaseTypes.ofKinds(kinds.types(), this::part, retired());
+    }
+
+    /** Stored states are left out: each was readable by all members when its entry was written. */
+    private Optional<KindTypes.Part> part(String role, Object value) {
+        if (value instanceof EntityReply.Reply reply) {
+            return Optional.of(new KindTypes.Part(reply.kind(), reply.value()));
+        }
+        if (value instanceof EntityEvent event) {
+            Kind<?, ?, ?, ?> kind = kinds.ofId(event.id());
+            Object own = null;
+            if (event.hasEvent() && role.equals(ReleaseTypes.EVENTS)) {
+                own = kind.event(event.event());
+            } else if (event.hasEvent() && event.write() != EntityEvent.Write.NONE) {
+                own = kind.state(StoredEntity.of(event.value()).state());
+            }
+            return Optional.of(new KindTypes.Part(kind.name(), own));
+        }
+        return role.equals(ReleaseTypes.COMMANDS)
+                ? Optional.of(new KindTypes.Part(kinds.taking(value).name(), value))
+                : Optional.empty();
+    }
+
+    @Override
+    public List<String> problems() {
+        return kinds.all().stream().flatMap(kind -> kind.problems().stream()).toList();
+    }
+
+    @Override
+    public boolean hasTimers() {
+        return kinds.all().stream().anyMatch(Kind::hasTimers);
+    }
+
+    @Override
+    public EntityMachine with(Supplier<MissingFields> stored) {
+        return new EntityMachine(new Kinds(kinds.all().stream().map(kind -> kind.with(stored))));
+    }
+
+    private List<Entity<?, ?, ?, ?>> entities() {
+        return kinds.all().stream().<Entity<?, ?, ?, ?>>map(Kind::entity).toList();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof EntityMachine that && entities().equals(that.entities());
+    }
+
+    @Override
+    public int hashCode() {
+        return entities().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "the entities " + kinds;
+    }
+}
