@@ -51,7 +51,7 @@ final class Pacing {
     void afterStep(LeaderState state) {
 
         boolean holds = LeaderRules.holdsRequests(state);
-        if (place == Place.RUNNING ? isCommitted(state) : !holds) leave();
+        if (place == Place.RUNNING ? isDone(state) : !holds) leave();
         if (place == Place.NONE && holds && isCommitted(state)) {
             place = Place.WAITING;
             turns.await(tellTurn);
@@ -61,6 +61,10 @@ final class Pacing {
     void leave() {
         if (place != Place.NONE) turns.leave(tellTurn);
         place = Place.NONE;
+    }
+
+    private static boolean isDone(LeaderState state) {
+        return isCommitted(state) && !LeaderRules.awaitsRead(state);
     }
 
     private static boolean isCommitted(LeaderState state) {

@@ -1,14 +1,17 @@
 package io.ringfence.protocol.leader;
 
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.message.Local.Propose;
+import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.Message;
 import java.util.List;
 import org.pcollections.TreePMap;
 
 /**
- * The requests that wait until the timers that are due have fired, or until the leader's turn, in
- * the order of their arrival. They are served in rounds. A round has one time: it fires the timers
- * that are due by then, and then decides on the requests that had arrived when it started. So no
- * decision sees an overdue timer, and no timer can starve a request.
+ * The requests that wait for the timers that are due, for their entities to be loaded, or for the
+ * leader's turn, in the order of their arrival. They are served in rounds. A round has one time: it
+ * fires the timers that are due by then, and then decides on the requests that had arrived when it
+ * started. So no decision sees an overdue timer, and no timer can starve a request.
  *
  * @param all the requests, keyed by an increasing sequence number
  * @param roundEnd the number of the last request of the current round
@@ -29,7 +32,17 @@ public record DeferredRequests(
     static final DeferredRequests NONE = new DeferredRequests(TreePMap.empty(), 0, 0, 0, NOT_HELD);
 
     /** A command, or an acknowledgement with a command. */
-    public record Request(long number, Message message, int bytes) {}
+    public record Request(long number, Message message, int bytes) {
+        public Payload command() {
+            return commandOf(message);
+        }
+    }
+
+    static Payload commandOf(Message request) {
+        return request instanceof Propose m
+                ? m.payload()
+                : ((Acknowledge) request).command().orElseThrow();
+    }
 
     boolean isEmpty() {
         return all.isEmpty();

@@ -74,7 +74,8 @@ final class LeaderCommands {
         long now = now(step);
         if (deferred.isEmpty()
                 && !deferred.isHeld(step.now())
-                && nextTimerMillis(step.replication()) > now) {
+                && nextTimerMillis(step.replication()) > now
+                && isLoaded(step.replication(), message)) {
             decide(step, message, now);
         } else if (deferred.all().size() >= step.settings().pendingEntriesMax()
                 || deferred.bytes() + bytes > step.settings().pendingBytesMax()) {
@@ -120,6 +121,7 @@ final class LeaderCommands {
             stamp = Math.max(r.log().stampMillis(), deferred.roundMillis());
             step.become(r.with(deferred));
         }
+        if (awaitsRead(r, stamp, ready)) return false;
         if (nextTimerMillis(r) <= stamp) {
             fire(step, stamp);
             return true;
@@ -128,6 +130,27 @@ final class LeaderCommands {
         step.become(r.with(deferred.withoutFirst()));
         decide(step, deferred.first().message(), stamp);
         return true;
+    }
+
+    /** See {@link LeaderRules#awaitsRead}. */
+    static boolean awaitsRead(LeaderState s) {
+        if (s.phase() != LeaderPhase.SERVING) return false;
+        Replication r = s.replication().orElseThrow();
+        long stamp = LeaderClock.timeMillis(s);
+        boolean ready = isReady(r.deferred(), s.clock().nowMillis());
+        if (ready)
+            stamp = Math.max(r.log().stampMillis(), r.deferred().inRound(stamp).roundMillis());
+        return awaitsRead(r, stamp, ready);
+    }
+
+    private static boolean awaitsRead(Replication r, long stamp, boolean ready) {
+        if (nextTimerMillis(r) <= stamp) return !deciding(r).orElseThrow().isNextTimerLoaded();
+        return ready && !isLoaded(r, r.deferred().first().message());
+    }
+
+    private static boolean isLoaded(Replication r, Message request) {
+        return !(r.ahead().orElse(null) instanceof DecidingState<?> state)
+                || state.isLoaded(DeferredRequests.commandOf(request));
     }
 
     private void fire(LeaderStep step, long stamp) {
@@ -285,7 +308,7 @@ final class LeaderCommands {
             next = Math.min(nextTimerMillis(r), LeaderClock.timeMillis(s) + leftMillis);
         }
         boolean member = r.membership().members().voter(s.seat().localReplica()).isPresent();
-        return next == Long.MAX_VALUE || !member || !hasRoom(s)
+        return next == Long.MAX_VALUE || !member || !hasRoom(s) || awaitsRead(s)
                 ? OptionalLong.empty()
                 : OptionalLong.of(next);
     }

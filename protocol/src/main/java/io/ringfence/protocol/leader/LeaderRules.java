@@ -153,7 +153,8 @@ public final class LeaderRules {
 
     /**
      * The replicated time at which the leader needs a tick, to fire a timer or to decide on
-     * deferred requests. Empty when it has neither, or when it has to wait for the replicas first.
+     * deferred requests. Empty when it has neither, or when it has to wait for the replicas or the
+     * disk.
      */
     public static OptionalLong wakeAtMillis(LeaderState state) {
         return LeaderCommands.wakeAtMillis(state);
@@ -168,6 +169,11 @@ public final class LeaderRules {
     /** Whether requests wait for a {@link Release}. */
     public static boolean holdsRequests(LeaderState state) {
         return LeaderCommands.holdsRequests(state);
+    }
+
+    /** Whether the next timer or request waits until its part of the state is loaded from disk. */
+    public static boolean awaitsRead(LeaderState state) {
+        return LeaderCommands.awaitsRead(state);
     }
 
     /** Whether the leader has nothing to do except for heartbeats. */

@@ -76,6 +76,16 @@ public record DecidingState<S>(
             return EncodedDecision.refused("the state machine has no timers", state);
         }
 
+        /** Whether deciding on the command needs no disk. It is deferred until then. */
+        default boolean isLoaded(S state, Payload command, int format) {
+            return true;
+        }
+
+        /** Whether deciding on the timer needs no disk. It does not fire until then. */
+        default boolean isLoaded(S state, ScheduledTimer timer) {
+            return true;
+        }
+
         /** What the state machine says about the command, if anything. Never throws. */
         default Growth declaredGrowth(Payload command, int format) {
             return Growth.UNKNOWN;
@@ -215,6 +225,14 @@ public record DecidingState<S>(
         int timers = effects.after(EntryId.ZERO, 0, List.of(), decided).timers().size();
         boolean adds = timers > effects.timers().size() || !decided.outboxes().isEmpty();
         return adds ? Growth.GROWS : Growth.NONE;
+    }
+
+    public boolean isLoaded(Payload command) {
+        return machine.isLoaded(state, command, format);
+    }
+
+    public boolean isNextTimerLoaded() {
+        return machine.isLoaded(state, effects.nextTimer().orElseThrow());
     }
 
     /** Rejects the command, as if the state machine had done so. */

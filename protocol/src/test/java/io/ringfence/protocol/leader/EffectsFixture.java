@@ -34,6 +34,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A serving leader whose state machine takes commands such as {@code schedule a 500}, {@code cancel
@@ -49,11 +51,22 @@ final class EffectsFixture {
     final LeaderFixture leader;
     private long requests;
 
-    private record Machine(boolean usesEffects, EffectsLimits limits, TypeReaders readers)
+    private record Machine(
+            boolean usesEffects, EffectsLimits limits, TypeReaders readers, Set<String> onDisk)
             implements DecidingState.Decider<String> {
         @Override
         public Machine readBy(TypeReaders now) {
-            return now.equals(readers) ? this : new Machine(usesEffects, limits, now);
+            return now.equals(readers) ? this : new Machine(usesEffects, limits, now, onDisk);
+        }
+
+        @Override
+        public boolean isLoaded(String state, Payload command, int format) {
+            return !onDisk.contains(command.utf8());
+        }
+
+        @Override
+        public boolean isLoaded(String state, ScheduledTimer timer) {
+            return !onDisk.contains(timer.key());
         }
 
         /** No other release reads an event that ends with "new". */
@@ -143,7 +156,7 @@ final class EffectsFixture {
 
     private static DecidingState<String> state(boolean declared, EffectsLimits limits, int format) {
         return new DecidingState<>(
-                new Machine(declared, limits, TypeReaders.NONE),
+                new Machine(declared, limits, TypeReaders.NONE, new TreeSet<>()),
                 "",
                 Sessions.NONE,
                 format,
@@ -226,6 +239,12 @@ final class EffectsFixture {
             leader.after(Math.min(left, 500));
         }
         return this;
+    }
+
+    /** The commands and timers that are not loaded. A test changes this set. */
+    Set<String> onDisk() {
+        return ((Machine) LeaderCommands.deciding(leader.replication()).orElseThrow().machine())
+                .onDisk();
     }
 
     Log log() {
