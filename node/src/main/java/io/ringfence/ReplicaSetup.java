@@ -8,7 +8,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.Database;
 import io.ringfence.protocol.ReplicaId;
@@ -242,6 +244,28 @@ public record ReplicaSetup<C, R>(
                     "the outbox " + outbox.name() + " already has a handler");
         }
         return changed(copy -> copy.outboxes.add(delivery));
+    }
+
+    /**
+     * Adds the handler of an outbox to a group of entities. Every node needs it.
+     *
+     * @param entities a group of this setup. The handler also delivers the outbox of any other
+     *     group that has the same instances as its kinds
+     * @throws IllegalArgumentException when none of its kinds has the handler's type of event, or
+     *     the outbox already has a handler
+     */
+    public ReplicaSetup<C, R> withOutbox(Group<?, ?, ?> entities, EntityOutbox<?> outbox) {
+        Optional<EntityMachine> machine =
+                all().stream()
+                        .filter(each -> each.name().equals(entities.name()))
+                        .findFirst()
+                        .flatMap(each -> EntityMachine.in(each.machine()));
+        if (machine.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "this setup has no group of entities named %s: add the outbox %s after withGroup"
+                            .formatted(entities.name(), outbox.name()));
+        }
+        return withOutbox(machine.get(), outbox.outbox(machine.get()));
     }
 
     /** Returns all groups that this node hosts. */

@@ -17,6 +17,7 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.delivery.OutboxDelivery;
+import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.persistence.codec.EffectsCodec;
@@ -64,7 +65,8 @@ final class LocalOutboxes<C, R> {
         Registration running =
                 LeaderTaskRunner.start(
                         shared.group() + "-outbox-" + outbox.name(),
-                        new OutboxDelivery<>(shared, sourced, outbox, requester),
+                        new OutboxDelivery<>(
+                                shared, sourced, EntityOutbox.bound(outbox, sourced), requester),
                         shared.published(),
                         shared.groupSettings().slowCall());
         AtomicBoolean closed = new AtomicBoolean();

@@ -1,5 +1,6 @@
 package io.ringfence.outbox;
 
+import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.protocol.effects.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,9 @@ public final class DeliveryPolicy<E> {
 
     private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
+    /** The key that stands for an event's entity. */
+    private static final Object ENTITY = new Object();
+
     private record Retries(
             int attempts, Backoff backoff, List<Class<? extends Throwable>> permanent) {}
 
@@ -62,6 +66,25 @@ public final class DeliveryPolicy<E> {
                             + CONCURRENCY_MAX);
         }
         return new DeliveryPolicy<>(calls, Objects.requireNonNull(key, "key"), retries);
+    }
+
+    /**
+     * Like {@link #withConcurrency}, for an {@link EntityOutbox}: the key of an event is its
+     * entity. In any other outbox all events have the same key.
+     */
+    public DeliveryPolicy<E> withConcurrencyByEntity(int calls) {
+        return withConcurrency(calls, event -> ENTITY);
+    }
+
+    /** An event that the handler does not take gets a key of its own, so it never waits. */
+    DeliveryPolicy<EntityEvent> forEntities(Function<EntityEvent, Optional<? extends E>> taken) {
+        Function<EntityEvent, Object> keyOfStored =
+                stored -> {
+                    Optional<? extends E> event = taken.apply(stored);
+                    Object own = event.isPresent() ? keyOf(event.get()) : new Object();
+                    return ENTITY.equals(own) ? stored.id() : own;
+                };
+        return new DeliveryPolicy<>(concurrency, keyOfStored, retries);
     }
 
     /**

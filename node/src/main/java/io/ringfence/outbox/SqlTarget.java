@@ -100,6 +100,14 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         return written;
     }
 
+    Outbox.SqlBatchHandler<E> handler() {
+        return handler;
+    }
+
+    <F> SqlTarget<F> with(Outbox.SqlBatchHandler<F> other) {
+        return new SqlTarget<>(outbox, target, other, transactions);
+    }
+
     private Position write(Connection sql, RowLock lock, Attempt attempt, List<Published<E>> events)
             throws SQLException {
         String row = lock.row();
