@@ -8,6 +8,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -104,6 +105,28 @@ class FullLogTest {
         snapshotsMayEnd.complete(null);
         assertThat(waiting.join()).isInstanceOf(Outcome.Done.class);
         assertThat(node.get()).isEqualTo(12);
+    }
+
+    @Test
+    void aSlowSnapshotPacesWritesBeforeTheLogIsFull() {
+        snapshotsMayEnd = new CompletableFuture<>();
+        TestNode node = start("r1");
+        write(node, 6);
+        // So close to its deadline, a write is rejected instead of waiting.
+        Duration impatient = Duration.ofMillis(400);
+        node.await(
+                () ->
+                        assertThat(
+                                        node.group()
+                                                .submit(LARGE, impatient)
+                                                .toCompletableFuture()
+                                                .join())
+                                .asString()
+                                .contains("writes are slowed"));
+        long before = node.get();
+
+        assertThat(node.done(LARGE)).isEqualTo(before + 1);
+        assertThat(node.status().snapshot()).isEqualTo(EntryId.ZERO);
     }
 
     @Test

@@ -12,10 +12,14 @@ public final class LogBudget {
     /** A log takes at most this percentage of its size in the heap: see {@code LogMemoryTest}. */
     public static final int HEAP_PERCENT = 125;
 
+    /** An entity's new state is in the heap again, beside its entry, until the next snapshot. */
+    private static final int WITH_CHANGES_PERCENT = 175;
+
     /** Two appends of the default size, however many groups there are. */
     private static final long BYTES_MIN = 1 << 20;
 
     private final MemoryBudget budget;
+    private final int loanPercent;
     private Heap.Collected last;
     private Heap.Collected lastComplete;
 
@@ -26,6 +30,12 @@ public final class LogBudget {
     private long limitBytes;
 
     public LogBudget(MemoryBudget budget) {
+        this(budget, false);
+    }
+
+    /** With {@code stateInFile}, the loan also has to hold the changes since the last snapshot. */
+    public LogBudget(MemoryBudget budget, boolean stateInFile) {
+        this.loanPercent = stateInFile ? WITH_CHANGES_PERCENT : 100;
         this.budget = budget;
     }
 
@@ -57,8 +67,8 @@ public final class LogBudget {
     private long room(long logBytes, HeapReading reading, Heap.Collected collected) {
         HeapMarks marks = new HeapMarks(reading.maxBytes(), reading.fullBytes());
         long markBytes = marks.isOn() ? marks.bytes(HeapLevel.WARNING) : marks.maxBytes() / 2;
-        long otherBytes = Math.max(0, collected.leftBytes() - logBytes);
-        return (markBytes - otherBytes) / budget.groups();
+        long otherBytes = Math.max(0, collected.leftBytes() - logBytes * loanPercent / 100);
+        return (markBytes - otherBytes) / budget.groups() * 100 / loanPercent;
     }
 
     /** The limit that the log should have, by which snapshots are spaced. */

@@ -5,6 +5,8 @@ import io.ringfence.internal.memory.LogBudget;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.memory.SkippedSnapshots;
 import io.ringfence.protocol.log.LogLimit;
+import io.ringfence.protocol.log.SnapshotPace;
+import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -23,16 +25,22 @@ final class LogKeeper {
     private final NodeHeap heap;
     private final LogBudget budget;
     private final SkippedSnapshots skipped;
+    private final SnapshotTaker taker;
+    private final boolean stateInFile;
+
+    private SnapshotPace pace = SnapshotPace.NONE;
     private int failures;
     private long failedAtMillis;
 
     /** Whether a snapshot was taken since the node began to give memory back. */
     private boolean gaveBack;
 
-    LogKeeper(GroupContext shared, NodeHeap heap) {
+    LogKeeper(GroupContext shared, NodeHeap heap, SnapshotTaker taker, boolean stateInFile) {
+        this.taker = taker;
+        this.stateInFile = stateInFile;
         this.shared = shared;
         this.heap = heap;
-        this.budget = new LogBudget(shared.budget());
+        this.budget = new LogBudget(shared.budget(), stateInFile);
         this.skipped = SkippedSnapshots.of(shared.tree());
     }
 
@@ -42,9 +50,26 @@ final class LogKeeper {
         budget.update(Math.max(state.log().sizeBytes(), leaderBytes), heap.reading());
         boolean failing = shared.published().snapshotFailure().isPresent();
         if (!failing) failures = 0;
+        LogLimit limit = new LogLimit(budget.limitBytes(), failing);
+        pace =
+                pace.after(
+                        taker.work(state.snapshot()),
+                        state.log(),
+                        limit,
+                        shared.clock().nowMillis());
         return volatileState
-                .limited(new LogLimit(budget.limitBytes(), failing))
-                .skipping(skipped.within(budget.targetBytes(), heap.isGivingBack()));
+                .limited(pace.saving(state.log(), limit))
+                .skipping(
+                        skipped.within(budget.targetBytes(), heap.isGivingBack())
+                                .withSecondCopy(stateInFile));
+    }
+
+    /** No snapshot waits while the log or the heap needs the room. A slow one needs more. */
+    boolean maySnapshotWait(ReplicaState state, VolatileState now) {
+        LogLimit limit = now.logLimit();
+        long bytesMax =
+                pace.wasQuick() ? limit.highBytes() : limit.spacingBytes() + limit.tailBytes();
+        return !now.skipping().equals(SnapshotSkipping.NONE) && state.log().sizeBytes() <= bytesMax;
     }
 
     void onSnapshotFailed() {

@@ -53,7 +53,6 @@ import io.ringfence.protocol.Follower;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.SnapshotSettings;
-import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
@@ -159,7 +158,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         NodeHeap nodeHeap = NodeHeap.of(context.getSystem());
         this.retention = storage.retention(context.getSystem().settings().config(), nodeHeap);
         this.heap = new HeapReports(nodeHeap);
-        this.logKeeper = new LogKeeper(shared, nodeHeap);
+        this.logKeeper = new LogKeeper(shared, nodeHeap, applier.taker(), /* stateInFile= */ false);
         this.rules = rules(shared);
     }
 
@@ -264,7 +263,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .poll(rules.liveLeader(state, volatileState).isPresent())
                 .ifPresent(siblings.group()::tell);
         volatileState = logKeeper.limited(state, volatileState);
-        if (!maySnapshotWait(state)) applier.taker().release();
+        if (!logKeeper.maySnapshotWait(state, volatileState)) applier.taker().release();
         for (Action action : logKeeper.relief(rules, state, volatileState, applier)) {
             perform(state, action, Optional.empty());
         }
@@ -360,16 +359,12 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private void takeSnapshot(ReplicaState state, Action.TakeSnapshot action) {
         EntryId at = action.at().id();
         retention.onSnapshotStarted(at, state);
-        boolean waits = maySnapshotWait(state) && !state.log().isSnapshotMarker(at);
+        boolean waits =
+                logKeeper.maySnapshotWait(state, volatileState)
+                        && !state.log().isSnapshotMarker(at);
         if (waits) snapshots.stagger();
         snapshots.perform(state, action);
         if (!waits) applier.taker().release();
-    }
-
-    /** No snapshot waits while the log or the heap needs the room. */
-    private boolean maySnapshotWait(ReplicaState state) {
-        return !volatileState.skipping().equals(SnapshotSkipping.NONE)
-                && state.log().sizeBytes() <= volatileState.logLimit().highBytes();
     }
 
     /** Proves ownership first: a process that was superseded during a pause must not respond. */
@@ -390,7 +385,10 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     private Effect<Event, ReplicaState> onTaken(ReplicaState state, Taken m) {
         if (!applier.isCurrent(m.generation())) return Effect().none();
-        if (m.message() instanceof Local.SnapshotWritten) applier.taker().onEnded();
+        if (m.message() instanceof Local.SnapshotWritten) {
+            applier.taker().onEnded();
+            volatileState = logKeeper.limited(state, volatileState);
+        }
         return decide(state, m.message());
     }
 

@@ -14,6 +14,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.log.SnapshotPace;
 import io.ringfence.protocol.message.Local;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,9 @@ final class SnapshotTaker {
 
     /** The next snapshot to write, while another one is being written. */
     private Optional<Request> next = Optional.empty();
+
+    /** The meter of the latest snapshot. */
+    private Optional<SnapshotMeter> latest = Optional.empty();
 
     private boolean held;
 
@@ -89,6 +93,12 @@ final class SnapshotTaker {
         writeNext();
     }
 
+    /** The snapshot in progress, which follows {@code last}. */
+    Optional<SnapshotPace.Work> work(Optional<Snapshot> last) {
+        if (unhandled == 0) return Optional.empty();
+        return latest.map(meter -> meter.work(last.map(Snapshot::bytes).orElse(0L)));
+    }
+
     boolean isIdle() {
         return unhandled == 0 && next.isEmpty();
     }
@@ -105,8 +115,11 @@ final class SnapshotTaker {
         Attempt attempt = new Attempt(request);
         ended = attempt.ended;
         unhandled++;
+        latest = Optional.of(attempt.meter);
         CompletableFuture<ChunkedSnapshot> writing =
-                chunks.write(request.at().id(), request.content()::records);
+                chunks.write(
+                        request.at().id(),
+                        () -> attempt.meter.writing(request.content().records()));
         ended.whenComplete((result, cancelled) -> writing.cancel(false));
         writing.whenComplete(attempt::onWritten);
     }
@@ -115,6 +128,7 @@ final class SnapshotTaker {
     private final class Attempt {
         private final Request request;
         private final int version;
+        private final SnapshotMeter meter;
         private final long beganAt = metrics.now();
 
         /** Has no value, so that the taker does not keep an old state alive. */
@@ -122,6 +136,7 @@ final class SnapshotTaker {
 
         Attempt(Request request) {
             this.request = request;
+            this.meter = new SnapshotMeter(request.at());
             this.version = request.content().codec().version();
         }
 
@@ -130,7 +145,10 @@ final class SnapshotTaker {
                 fail(SnapshotFailures::unwritten, Optional.empty(), failure);
                 return;
             }
-            chunks.verify(written, ended::isDone, verifier -> verifier.verify(request.content()))
+            chunks.verify(
+                            written,
+                            meter.reading(ended::isDone),
+                            verifier -> verifier.verify(request.content()))
                     .whenComplete((coverage, unread) -> onVerified(written, coverage, unread));
         }
 

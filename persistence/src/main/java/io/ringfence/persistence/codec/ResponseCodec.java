@@ -171,6 +171,7 @@ final class ResponseCodec {
                 .setFirstBytes(room.firstBytes())
                 .setLimitBytes(room.limit().bytes())
                 .setFailing(room.limit().failing())
+                .setSavedBytes(room.limit().savedBytes())
                 .build();
     }
 
@@ -377,7 +378,7 @@ final class ResponseCodec {
             long limitBytes = number(p.hasLimitBytes(), p.getLimitBytes(), "limit of the log");
             return new LogRoom(
                     size(p.hasFirstBytes(), p.getFirstBytes(), "start of the log"),
-                    new LogLimit(limitBytes, p.getFailing()));
+                    new LogLimit(limitBytes, p.getFailing(), p.getSavedBytes()));
         }
 
         private static HeapReading heap(Proto.HeapReading p) {

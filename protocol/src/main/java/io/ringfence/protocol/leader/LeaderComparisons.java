@@ -74,10 +74,15 @@ final class LeaderComparisons {
     private void markIfDue(LeaderStep step, Progress p, long delayMillis) {
         long now = step.now();
         MarkerSchedule schedule = p.markers().orElse(MarkerSchedule.startingAt(now + delayMillis));
-        if (now >= schedule.dueAtMillis()) {
+        if (schedule.isDue(now, isSnapshotRunning(step))) {
             schedule = schedule.marked(mark(step), now, step.settings().checkQuorumMillis());
         }
         step.become(step.replication().with(p.withMarkers(Optional.of(schedule))));
+    }
+
+    private static boolean isSnapshotRunning(LeaderStep step) {
+        return step.replication().progress().values().stream()
+                .anyMatch(p -> p.room().limit().isPacing() && LeaderQuorum.isResponsive(step, p));
     }
 
     /** One uncommitted marker serves all replicas that wait. */

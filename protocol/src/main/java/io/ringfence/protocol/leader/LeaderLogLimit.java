@@ -46,7 +46,7 @@ final class LeaderLogLimit {
         Log log = step.replication().log();
         boolean small = bytes <= SMALL_COMMAND_BYTES_MAX;
         Progress local = local(step);
-        if (lacksRoom(log, local, small)) return Optional.of(full(step, local));
+        if (mustWait(log, local, small)) return Optional.of(full(step, local));
         LogLimit limit = local.room().limit();
         long freeBytes = limit.bytes() - log.sizeBytes();
         long neededBytes = small ? 0 : limit.reserveBytes();
@@ -56,17 +56,22 @@ final class LeaderLogLimit {
                 String reason = "writes are slowed until " + p.replica() + " has caught up";
                 return Optional.of(overloaded(WAIT, reason));
             }
-            if (lacksRoom(log, p, small) && isResponsiveVoter(step, p)) lacking = p;
+            if (mustWait(log, p, small) && isResponsiveVoter(step, p)) lacking = p;
         }
         if (freeBytes <= neededBytes) return Optional.of(full(step, local));
         if (lacking == null || hasQuorumWithRoom(step, small)) return Optional.empty();
         return Optional.of(full(step, lacking));
     }
 
+    /** Whether the replica's log is full, or its snapshot has released no more room yet. */
+    private static boolean mustWait(Log log, Progress p, boolean small) {
+        return lacksRoom(log, p, small, p.room().limit().savedBytes());
+    }
+
     /** A snapshot that is installed replaces the log, so the receiver's room does not count. */
-    private static boolean lacksRoom(Log log, Progress p, boolean small) {
+    private static boolean lacksRoom(Log log, Progress p, boolean small, long savedBytes) {
         long neededBytes = small ? 0 : p.room().limit().reserveBytes();
-        return p.room().freeBytes(log.totalBytes(log.lastId().index())) <= neededBytes
+        return p.room().freeBytes(log.totalBytes(log.lastId().index())) - neededBytes <= savedBytes
                 && p.open()
                 && p.catchUp().isEmpty();
     }
@@ -80,7 +85,7 @@ final class LeaderLogLimit {
     private static boolean hasQuorumWithRoom(LeaderStep step, boolean small) {
         Set<ReplicaId> withRoom = new TreeSet<>();
         for (Progress p : step.replication().progress().values()) {
-            if (isResponsiveVoter(step, p) && !lacksRoom(step.replication().log(), p, small)) {
+            if (isResponsiveVoter(step, p) && !mustWait(step.replication().log(), p, small)) {
                 withRoom.add(p.replica());
             }
         }
@@ -113,7 +118,7 @@ final class LeaderLogLimit {
 
     /** Such a replica cannot confirm a snapshot, and to wait for it would stop the writes. */
     static boolean isFullAndFailing(LeaderStep step, Progress p) {
-        return p.room().limit().failing() && lacksRoom(step.replication().log(), p, false);
+        return p.room().limit().failing() && lacksRoom(step.replication().log(), p, false, 0);
     }
 
     private static boolean isStuck(Progress p) {
@@ -124,6 +129,11 @@ final class LeaderLogLimit {
         String full =
                 ("the log of " + p.replica() + " has reached its limit of ")
                         + (p.room().limit().bytes() / KIB + " KiB");
+        if (!lacksRoom(step.replication().log(), p, false, 0) && p.room().limit().isPacing()) {
+            return overloaded(
+                    WAIT,
+                    "writes are slowed while the log of " + p.replica() + " waits for a snapshot");
+        }
         if (!isStuck(p)) return overloaded(WAIT, full + ", and waits for a snapshot");
         String cause = p.halted().isPresent() ? "it has halted" : "its snapshots fail";
         return overloaded(
@@ -165,13 +175,13 @@ final class LeaderLogLimit {
         return (aim == null ? recovering : aim.votes()) && !isStuck(p);
     }
 
-    /** Whether a heartbeat is due early, to learn that the replica has compacted its log. */
+    /** Whether a heartbeat is due early, to learn that the replica has more room. */
     static boolean isPollDue(LeaderStep step, Progress p) {
         boolean waits =
                 p.replica().equals(step.localReplica())
                         ? isHigh(step)
-                        : lacksRoom(step.replication().log(), p, false);
-        return waits
+                        : lacksRoom(step.replication().log(), p, false, 0);
+        return (waits || p.room().limit().isPacing())
                 && !isStuck(p)
                 && p.inFlight().isEmpty()
                 && step.now() - p.sentAtMillis() >= step.settings().heartbeatMillis() / POLLS;

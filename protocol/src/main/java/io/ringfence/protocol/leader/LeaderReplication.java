@@ -183,7 +183,7 @@ final class LeaderReplication {
                 sender.get()
                         .acknowledged(m.from(), m.match(), m.round(), step.now())
                         .measured(m.heap(), step.now())
-                        .with(m.report().room());
+                        .with(rules.heedsPace(m.report().room()));
         step.become(step.replication().with(acknowledged.halted(m.report().halted())));
         if (m.match().isAfter(sender.get().match())) LeaderStall.onCatchingUp(step);
         snapshots.onAcknowledged(step, m.from().replica());

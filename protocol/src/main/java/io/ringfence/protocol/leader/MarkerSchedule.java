@@ -12,8 +12,20 @@ import io.ringfence.protocol.Index;
 public record MarkerSchedule(Index first, long dueAtMillis, long pauseMillis) {
     private static final long PAUSE_MILLIS_MAX = 3_600_000;
 
+    /** Snapshots may follow each other without a gap, or hang. */
+    private static final long DELAY_MILLIS_MAX = 180_000;
+
     static MarkerSchedule startingAt(long dueAtMillis) {
         return new MarkerSchedule(Index.ZERO, dueAtMillis, 0);
+    }
+
+    /**
+     * A marker is repeated later while a slow snapshot runs. A busy replica takes only the newest
+     * snapshot that waits, so each replica would take that of another marker.
+     */
+    boolean isDue(long nowMillis, boolean snapshotRunning) {
+        boolean delayed = snapshotRunning && first.isAfter(Index.ZERO);
+        return nowMillis >= dueAtMillis + (delayed ? DELAY_MILLIS_MAX : 0);
     }
 
     MarkerSchedule marked(Index marker, long nowMillis, long firstPauseMillis) {

@@ -5,8 +5,9 @@ package io.ringfence.protocol.log;
  * are sums of {@link Entry#sizeBytes()}.
  *
  * @param failing whether the replica's latest snapshot has failed, so that its log only grows
+ * @param savedBytes the room that new commands may not use yet, see {@link SnapshotPace}
  */
-public record LogLimit(long bytes, boolean failing) {
+public record LogLimit(long bytes, boolean failing, long savedBytes) {
     /** Far above any log, and small enough to compute with. */
     public static final LogLimit NONE = new LogLimit(Long.MAX_VALUE / 4, false);
 
@@ -14,6 +15,17 @@ public record LogLimit(long bytes, boolean failing) {
         if (bytes < 1 || bytes > Long.MAX_VALUE / 4) {
             throw new IllegalArgumentException("invalid limit of a log: " + bytes + " bytes");
         }
+        if (savedBytes < 0)
+            throw new IllegalArgumentException("invalid saved room: " + savedBytes + " bytes");
+    }
+
+    public LogLimit(long bytes, boolean failing) {
+        this(bytes, failing, 0);
+    }
+
+    /** Whether the replica is taking a slow snapshot. */
+    public boolean isPacing() {
+        return savedBytes > 0;
     }
 
     /** Only small commands may use the end of the log. */

@@ -11,13 +11,22 @@ import io.ringfence.protocol.SnapshotSettings;
  * @param spacingBytesMax the most bytes of entries between two snapshots
  * @param busyMillis a position due by entry count is skipped if the entries since the previous one
  *     took less time than this
+ * @param secondCopy whether a file contains the state too, so that a sole voter may skip
  */
-public record SnapshotSkipping(long spacingBytesMax, long busyMillis) {
+public record SnapshotSkipping(long spacingBytesMax, long busyMillis, boolean secondCopy) {
     /** Every snapshot is taken. */
     public static final SnapshotSkipping NONE = new SnapshotSkipping(0, 0);
 
     /** The entries between two snapshots are at most this many times as large as the state. */
     private static final int STATES_MAX = 3;
+
+    public SnapshotSkipping(long spacingBytesMax, long busyMillis) {
+        this(spacingBytesMax, busyMillis, false);
+    }
+
+    public SnapshotSkipping withSecondCopy(boolean exists) {
+        return equals(NONE) ? NONE : new SnapshotSkipping(spacingBytesMax, busyMillis, exists);
+    }
 
     /**
      * The newest position in {@code (from, to]} that is not skipped; zero without one.

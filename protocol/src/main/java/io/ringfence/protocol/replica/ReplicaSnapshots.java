@@ -60,8 +60,9 @@ final class ReplicaSnapshots {
         return applying(s, from, to, snapshot);
     }
 
-    /** A sole voter needs its previous snapshot, because no other replica can rebuild it. */
+    /** No other replica can rebuild a sole voter, so it needs its previous snapshot, or a file. */
     private static boolean maySkip(ReplicaState s, SnapshotSkipping skipping) {
+        if (skipping.secondCopy()) return true;
         return !skipping.equals(SnapshotSkipping.NONE)
                 && s.founding()
                         .filter(f -> s.log().memberHistory().members(f).voters().size() > 1)

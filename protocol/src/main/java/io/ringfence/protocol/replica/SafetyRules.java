@@ -33,6 +33,7 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
@@ -483,6 +484,11 @@ public class SafetyRules {
     /** A leader appends no command to a log that has reached its limit (ADR 0063). */
     public Optional<Rejection> heedsLogLimit(Optional<Rejection> full) {
         return full;
+    }
+
+    /** A leader leaves the room that a replica saves for the rest of its snapshot. */
+    public LogRoom heedsPace(LogRoom reported) {
+        return reported;
     }
 
     /** A replica relies on no leader to limit its log. */

@@ -109,6 +109,35 @@ class LeaderLogLimitTest {
     }
 
     @Test
+    void theLeadersSnapshotAndTheQuickerFollowersSetThePace() {
+        save(R1, LIMIT / 4);
+        save(R2, LIMIT / 2);
+        save(R3, LIMIT);
+        assertThat(fill(LARGE).reason()).contains("writes are slowed");
+        assertThat(log().sizeBytes()).isBetween(LIMIT * 7 / 16, LIMIT / 2);
+        assertThat(write(SMALL)).isEmpty();
+
+        save(R2, 0);
+        assertThat(fill(LARGE).reason()).contains("writes are slowed", "r1");
+        assertThat(log().sizeBytes()).isBetween(LIMIT * 11 / 16, LIMIT * 3 / 4);
+        assertThat(leader.progress(R3).match()).isEqualTo(log().lastId().index());
+    }
+
+    private void save(ReplicaId replica, long bytes) {
+        report(replica, Optional.empty(), new LogRoom(0, new LogLimit(LIMIT, false, bytes)));
+    }
+
+    @Test
+    void aSlowSnapshotDelaysOnlyTheRepetitionOfAMarkerAndNotForEver() {
+        MarkerSchedule first = MarkerSchedule.startingAt(0);
+        MarkerSchedule again = first.marked(Index.of(7), 0, 3_000);
+        assertThat(first.isDue(0, true)).isTrue();
+        assertThat(again.isDue(3_000, false)).isTrue();
+        assertThat(again.isDue(90_000, true)).isFalse();
+        assertThat(again.isDue(200_000, true)).isTrue();
+    }
+
+    @Test
     void smallCommandsHaveAReserveAndAnOperatorsSnapshotPassesEvenAfterIt() {
         limit(R1, LIMIT, true);
         limit(R2, LIMIT, true);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -34,7 +35,7 @@ public final class PendingRequests<T> {
 
     private static final int DOUBLINGS_MAX = 5;
 
-    /** The interval at which a request that waits for room in the log is offered again. */
+    /** The longest pause before a request that waits for room in the log is offered again. */
     private static final long ROOM_POLL_MILLIS = 200;
 
     /** How long the messages of a terminated receiver may still be in flight. */
@@ -107,6 +108,7 @@ public final class PendingRequests<T> {
     private long bytes;
     private long last;
     private long nowMillis;
+    private long roomPollAtMillis = Long.MIN_VALUE;
 
     /**
      * @param first a random number, so that late responses to an earlier instance match no request
@@ -195,11 +197,23 @@ public final class PendingRequests<T> {
     private void awaitRoom(PendingRequest<T> pending, Outcome<Payload> outcome) {
         String reason = ((Outcome.Rejected<Payload>) outcome).rejection().reason();
         if (pending.deadlineMillis() - nowMillis > 2 * ROOM_POLL_MILLIS) {
-            paused.put(pending.id(), pending.declined(reason, nowMillis + ROOM_POLL_MILLIS));
+            paused.put(pending.id(), pending.declined(reason, nextRoomPollMillis()));
         } else {
             Rejection overloaded = new Rejection.Overloaded(ROOM_POLL_MILLIS, reason, false);
             complete(pending, new Outcome.Rejected<>(overloaded));
         }
+    }
+
+    /**
+     * All requests that wait for room are offered together, so that the oldest get what there is.
+     * The pause varies, or a node that polls just after another one would never find any.
+     */
+    private long nextRoomPollMillis() {
+        if (roomPollAtMillis <= nowMillis) {
+            long earlyMillis = new SplittableRandom(last + nowMillis).nextLong(ROOM_POLL_MILLIS);
+            roomPollAtMillis = nowMillis + ROOM_POLL_MILLIS - earlyMillis;
+        }
+        return roomPollAtMillis;
     }
 
     /** After a request was taken back, only {@code Done} for a session command completes it. */

@@ -87,6 +87,23 @@ class PendingRequestsTest {
     }
 
     @Test
+    void requestsThatWaitForRoomAreOfferedTogetherAndTheOldestFirst() {
+        Outcome<Payload> noRoom =
+                new Outcome.Rejected<>(new Rejection.Overloaded(0, "no room", false));
+        for (int now = 0; now < 600; now++) {
+            pendingRequests.expire(now);
+            var offered = pendingRequests.assignAllTo("L1");
+            assertThat(offered.size()).isIn(0, now);
+            assertThat(offered.stream().map(each -> each.id())).isSorted();
+            offered.forEach(each -> pendingRequests.settle(each.id(), noRoom));
+            pendingRequests.add(
+                    new ClientRequest(new Operation.Command(Payload.EMPTY), WITHIN, outcomes::add),
+                    now);
+            pendingRequests.settle(pendingRequests.assignAllTo("L1").get(0).id(), noRoom);
+        }
+    }
+
+    @Test
     @DisplayName("C7 a watch moves to another node when its node is gone or unreachable")
     void aWatchMovesToAnotherNode() {
         pendingRequests.add(

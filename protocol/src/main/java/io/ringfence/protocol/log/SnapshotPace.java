@@ -1,0 +1,105 @@
+package io.ringfence.protocol.log;
+
+import io.ringfence.protocol.Index;
+import java.util.Optional;
+
+/**
+ * Spreads the room in a replica's log over the time that its snapshot takes, so that writes slow
+ * down and do not stop (ADR 0063). Time releases the room, and progress only corrects the estimate
+ * of that time, because a snapshot shows no progress while it waits for a removal or a flush.
+ *
+ * @param at the entry of the snapshot in progress; zero without one
+ * @param sinceMillis when that snapshot started
+ * @param lastMillis how long the previous snapshot took; negative if that is unknown
+ * @param allowedBytes the {@link LogPosition#totalBytes()} up to which the log may grow by now;
+ *     negative while writes are not paced
+ */
+public record SnapshotPace(
+        Index at, long sinceMillis, long nowMillis, long lastMillis, long allowedBytes) {
+    public static final SnapshotPace NONE = new SnapshotPace(Index.ZERO, 0, 0, -1, -1);
+
+    /** To wait for the end of a quicker snapshot costs less than to be paced by it. */
+    private static final long SLOW_MILLIS = 1_000;
+
+    /** Assumed until a snapshot was timed: half of the default rate limit. */
+    private static final long BYTES_PER_MILLI = 16 << 10;
+
+    /** The room lasts for this many times the estimated duration. */
+    private static final double MARGIN = 1.15;
+
+    /** In the estimate, the previous snapshot counts like this much progress of the present one. */
+    private static final double LAST_WEIGHT = 0.5;
+
+    /** The next snapshot also has to leave the tail and the reserve, and has its own margin. */
+    private static final double NEXT_WEIGHT = 1.5;
+
+    /** The room divided by this is released at once. */
+    private static final int ADVANCE_DIVISOR = 16;
+
+    /**
+     * A snapshot in progress.
+     *
+     * @param lastBytes the size of the replica's newest snapshot; 0 without one
+     * @param readBack the part that was read back, from 0 to 1
+     */
+    public record Work(LogPosition at, long lastBytes, long writtenBytes, double readBack) {
+        /**
+         * Writing counts two thirds. The more a snapshot outgrows the last, the more may follow.
+         */
+        double progress() {
+            if (readBack > 0) return (2 + readBack) / 3;
+            double ratio = (writtenBytes + 1.0) / (lastBytes + 1.0);
+            return (ratio < 1 ? ratio : Math.max(0.5, 1 / ratio)) * 2 / 3;
+        }
+    }
+
+    /** The pace at a later time. Call it before each report, and when a snapshot has ended. */
+    public SnapshotPace after(Optional<Work> work, Log log, LogLimit limit, long now) {
+        Index running = work.map(w -> w.at().id().index()).orElse(Index.ZERO);
+        if (!running.equals(at)) {
+            long tookMillis = at.equals(Index.ZERO) ? lastMillis : now - sinceMillis;
+            return new SnapshotPace(running, now, now, tookMillis, -1).after(work, log, limit, now);
+        }
+        if (work.isEmpty() || (wasQuick() && now - sinceMillis < SLOW_MILLIS)) return this;
+        return new SnapshotPace(
+                at, sinceMillis, now, lastMillis, allowed(work.get(), log, limit, now));
+    }
+
+    /** Whether the previous snapshot was too quick to pace writes. */
+    public boolean wasQuick() {
+        return lastMillis >= 0 && lastMillis < SLOW_MILLIS;
+    }
+
+    private long allowed(Work work, Log log, LogLimit limit, long now) {
+        long total = log.totalBytes(log.lastId().index());
+        long from = allowedBytes < 0 ? total : allowedBytes;
+        long room = Math.max(0, endBytes(log, limit) - from);
+        // What is free after this snapshot has to last through the next one too.
+        long roomOfTwo = Math.max(0, work.at().totalBytes() + limit.bytes() - from);
+        if (allowedBytes < 0) return total + Math.min(room, roomOfTwo / 2) / ADVANCE_DIVISOR;
+        double wholeMillis = estimatedMillis(work, now);
+        long passedMillis = now - nowMillis;
+        double leftMillis = passedMillis + wholeMillis * (MARGIN - work.progress());
+        double rate =
+                Math.min(room / leftMillis, roomOfTwo / (leftMillis + NEXT_WEIGHT * wholeMillis));
+        // No burst may take all that is left, however little was written before it.
+        long most = total + Math.max(0, endBytes(log, limit) - total) / 2;
+        return Math.min(most, from + Math.round(rate * passedMillis));
+    }
+
+    private double estimatedMillis(Work work, long now) {
+        long last = lastMillis < 0 ? work.lastBytes() / BYTES_PER_MILLI : lastMillis;
+        return (now - sinceMillis + LAST_WEIGHT * Math.max(SLOW_MILLIS, last))
+                / (work.progress() + LAST_WEIGHT);
+    }
+
+    private static long endBytes(Log log, LogLimit limit) {
+        return log.origin().totalBytes() + limit.bytes() - limit.reserveBytes();
+    }
+
+    /** The limit, with the room that is saved for the rest of the snapshot. */
+    public LogLimit saving(Log log, LogLimit limit) {
+        if (allowedBytes < 0 || limit.failing()) return limit;
+        return new LogLimit(limit.bytes(), false, Math.max(1, endBytes(log, limit) - allowedBytes));
+    }
+}
