@@ -158,6 +158,10 @@ public final class HostedGroup<C, R> {
         ended.complete(Optional.empty());
     }
 
+    boolean hasEnded() {
+        return ended.isDone();
+    }
+
     /** The handle once there is one; empty if the host stops first. */
     private CompletableFuture<Optional<GroupHandle<C, R>>> unlessEnded(
             CompletableFuture<GroupHandle<C, R>> awaited) {

@@ -14,6 +14,12 @@ import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.Kind;
+import io.ringfence.entity.internal.client.KindClient;
 import io.ringfence.internal.NodeGroups;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.internal.partition.NodePartitions;
@@ -29,9 +35,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The partitions of one group of a {@link ReplicaHost}. It stays valid when the host replaces its
@@ -46,6 +54,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     private final Path directory;
     private final Traces traces;
     private final HostedGroup<?, ?> table;
+    private final Map<String, EntityClient<?, ?, ?>> entities = new ConcurrentHashMap<>();
     private volatile Optional<NodePartitions<C, R>> current = Optional.empty();
     private volatile String url = "";
 
@@ -72,6 +81,22 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
 
     void start(ActorSystem<?> next) {
         current = Optional.of(Ringfence.get(next).partitions(group, directory, () -> url));
+    }
+
+    /** The client of that kind of entity, if this group has the kind. */
+    @SuppressWarnings("unchecked") // a name belongs to one kind
+    <S, D, E, A> Optional<EntityClient<S, D, A>> entities(
+            Class<? extends Entity<S, D, E, A>> type, Supplier<ActorSystem<?>> system) {
+        return EntityMachine.in(group.machine())
+                .flatMap(machine -> machine.kinds().ofClass(type))
+                .map(kind -> entities.computeIfAbsent(kind.name(), any -> client(kind, system)))
+                .map(client -> (EntityClient<S, D, A>) client);
+    }
+
+    @SuppressWarnings("unchecked") // each group of entities has these types
+    private EntityClient<?, ?, ?> client(Kind<?, ?, ?, ?> kind, Supplier<ActorSystem<?>> system) {
+        var partitions = (PartitionedClient<Object, EntityReply>) this;
+        return new KindClient<>(group.name(), kind, partitions, system, table::hasEnded);
     }
 
     Readiness readiness(boolean tableServes, Readiness ofTable) {

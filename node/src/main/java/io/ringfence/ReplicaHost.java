@@ -12,6 +12,8 @@ import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.Ringfence.Afterwards;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.EntityClient;
 import io.ringfence.internal.config.ConfigLists;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.Rosters;
@@ -389,6 +391,37 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
                 "this host was not started with the group "
                         + group.name()
                         + ": pass the same Group as to ReplicaSetup.withGroup");
+    }
+
+    /**
+     * The client of one kind of entity; the same instance for each call. It stays valid when the
+     * host replaces its actor system.
+     *
+     * @throws IllegalArgumentException unless exactly one group of this host has that kind
+     */
+    public <S, D, E, A> EntityClient<S, D, A> entities(Class<? extends Entity<S, D, E, A>> kind) {
+        return entities(all.stream().flatMap(each -> each.partitions().stream()).toList(), kind);
+    }
+
+    /** Like {@link #entities(Class)}, for a kind that several groups have. */
+    public <S, D, E, A> EntityClient<S, D, A> entities(
+            Group<?, ?, ?> group, Class<? extends Entity<S, D, E, A>> kind) {
+        return entities(List.of(partitioned(group)), kind);
+    }
+
+    private <S, D, E, A> EntityClient<S, D, A> entities(
+            List<HostedPartitions<?, ?>> groups, Class<? extends Entity<S, D, E, A>> kind) {
+        List<EntityClient<S, D, A>> clients =
+                groups.stream()
+                        .flatMap(each -> each.entities(kind, this::system).stream())
+                        .toList();
+        if (clients.size() == 1) return clients.get(0);
+        throw new IllegalArgumentException(
+                clients.isEmpty()
+                        ? "the kind " + kind.getName() + " is not hosted: pass it to Group.of"
+                        : "several groups have the kind "
+                                + kind.getName()
+                                + ": pass the group too");
     }
 
     /** All groups, in the order of the setup. For one with partitions, its placement table. */

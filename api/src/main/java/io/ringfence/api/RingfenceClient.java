@@ -8,7 +8,13 @@ import io.ringfence.api.internal.LibraryDefaults;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.ServiceClient;
 import io.ringfence.api.internal.client.WaitingBytes;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.entity.internal.Kind;
+import io.ringfence.entity.internal.client.KindClient;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -39,6 +45,10 @@ public final class RingfenceClient implements Extension {
     private final Map<String, Map<Codec<?, ?>, GroupClient<?, ?>>> clients = new HashMap<>();
     private final Map<String, Map<Codec<?, ?>, PartitionedClient<?, ?>>> partitioned =
             new HashMap<>();
+
+    private final Map<KindInGroup, EntityClient<?, ?, ?>> entities = new HashMap<>();
+
+    private record KindInGroup(String group, Class<?> type, String name) {}
 
     private RingfenceClient(ActorSystem<?> system) {
         this.system = system;
@@ -98,6 +108,32 @@ public final class RingfenceClient implements Extension {
             known.put(codec, new PartitionRouter<>(system, name, codec, key, commandBytesMax));
         }
         return (PartitionedClient<C, R>) known.get(codec);
+    }
+
+    /**
+     * Returns the client of one kind of entity in the named group; the same instance for a kind of
+     * the same class and name. Does not wait for a node. Thread-safe.
+     *
+     * @param kind supplies the types, the keys and the empty state. It decides nothing here
+     * @throws IllegalArgumentException if the kind's name is invalid, or one of its types is
+     *     missing
+     */
+    @SuppressWarnings("unchecked") // the class is the same, and with it the types
+    public synchronized <S, C, R> EntityClient<S, C, R> entities(
+            String group, Entity<S, C, ?, R> kind) {
+        KindInGroup key = new KindInGroup(group, kind.getClass(), kind.name());
+        return (EntityClient<S, C, R>) entities.computeIfAbsent(key, any -> start(group, kind));
+    }
+
+    private <S, C, R> EntityClient<S, C, R> start(String group, Entity<S, C, ?, R> kind) {
+        EntityMachine machine = EntityMachine.of(List.of(kind));
+        return new KindClient<>(
+                group,
+                Kind.of(kind),
+                new PartitionRouter<>(
+                        system, group, machine.codec(), machine::key, commandBytesMax),
+                () -> system,
+                system.getWhenTerminated().toCompletableFuture()::isDone);
     }
 
     private static void requireRoom(String name, Map<Codec<?, ?>, ?> known) {

@@ -53,7 +53,12 @@ class ImportLawsTest {
     @Test
     void onlyTheApiKnowsAkka() {
         forbid(
-                CORE.and(not(resideInAPackage("io.ringfence.api.."))),
+                CORE.and(
+                        not(
+                                resideInAnyPackage(
+                                        "io.ringfence.api..",
+                                        "io.ringfence.entity",
+                                        "io.ringfence.entity.internal.client"))),
                 dependOnClassesThat(resideInAPackage("akka..")));
     }
 

@@ -9,11 +9,13 @@ import java.util.List;
 
 /**
  * Writes a command or a reply as a JSON object whose only field is named like its kind, such as
- * {@code {"account":{"Open":{"name":"ann"}}}}. Queries of the adapter are in the field {@code @}.
- * Each replica encodes a state for each write, so states are frames, which start with the byte 1.
+ * {@code {"account":{"Open":{"name":"ann"}}}}. Queries of the adapter are in the field {@code @},
+ * and an {@link Awaited} command is in {@code await:account}. Each replica encodes a state for each
+ * write, so states are frames, which start with the byte 1.
  */
 final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> {
     private static final String QUERY = "@";
+    private static final String AWAITED = "await:";
     private static final EventCodec<EntityQuery> QUERIES = JsonCodec.events(EntityQuery.class);
     private static final byte[] STATE = {'S'};
     private static final byte[] DELETED = {'D'};
@@ -29,6 +31,10 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     @Override
     public byte[] encodeCommand(Object command) {
         if (command instanceof EntityQuery query) return object(QUERY, QUERIES.encode(query));
+        if (command instanceof Awaited awaited) {
+            Kind<?, ?, ?, ?> kind = kinds.taking(awaited.value());
+            return object(AWAITED + kind.name(), kind.encodeCommand(awaited.value()));
+        }
         Kind<?, ?, ?, ?> kind = kinds.taking(command);
         return object(kind.name(), kind.encodeCommand(command));
     }
@@ -36,6 +42,10 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     @Override
     public Object decodeCommand(byte[] bytes) {
         Field field = field(bytes);
+        if (field.name().startsWith(AWAITED)) {
+            String kind = field.name().substring(AWAITED.length());
+            return new Awaited(kinds.named(kind).decodeCommand(field.json()));
+        }
         return field.name().equals(QUERY)
                 ? QUERIES.decode(field.json())
                 : kinds.named(field.name()).decodeCommand(field.json());

@@ -13,7 +13,6 @@ import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.entity.internal.store.EntitySnapshots;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +49,7 @@ public final class EntityMachine
 
     @Override
     public String key(Object command) {
+        if (command instanceof Awaited awaited) return key(awaited.value());
         return command instanceof EntityQuery.Read read
                 ? read.id()
                 : kinds.taking(command).idOf(command);
@@ -63,8 +63,22 @@ public final class EntityMachine
     @Override
     public Decision<EntityEvent, EntityReply> decide(
             EntityMap entities, Context context, Object command) {
+        if (command instanceof Awaited awaited) return decideAwaited(entities, context, awaited);
         Kind<?, ?, ?, ?> kind = kinds.taking(command);
         return new LoadedEntity<>(kind, kind.idOf(command), entities).decide(context, command);
+    }
+
+    private Decision<EntityEvent, EntityReply> decideAwaited(
+            EntityMap entities, Context context, Awaited command) {
+        Decision<EntityEvent, EntityReply> decision = decide(entities, context, command.value());
+        if (decision.events().stream().anyMatch(EntityMachine::isChange)) return decision;
+        EntityReply state = query(entities, context, new EntityQuery.Read(key(command)));
+        return decision.effects().persistAll(decision.events(), state);
+    }
+
+    /** Whether watches learn of the event. The others only store the names of timers. */
+    private static boolean isChange(EntityEvent event) {
+        return event.hasEvent() || event.write() == EntityEvent.Write.DELETE;
     }
 
     @Override
@@ -98,7 +112,7 @@ public final class EntityMachine
             EntityMap before, Context context, List<EntityEvent> events, EntityMap after) {
         EntityEvent last = events.get(events.size() - 1);
         boolean deleted = last.write() == EntityEvent.Write.DELETE;
-        if (!deleted && !last.hasEvent()) return Optional.empty();
+        if (!isChange(last)) return Optional.empty();
         return Optional.of(
                 new EntityReply.State(last.id(), StoredEntity.of(last.value()).state(), deleted));
     }
@@ -108,9 +122,8 @@ public final class EntityMachine
         if (!(query instanceof EntityQuery.Follow follow)) {
             throw new IllegalArgumentException("use EntityClient.watch to follow an entity");
         }
-        Set<String> ids = new HashSet<>(follow.ids());
         return change ->
-                change instanceof EntityReply.State state && ids.contains(state.id())
+                change instanceof EntityReply.State state && follow.matches(state.id())
                         ? Optional.of(kinds.ofId(state.id()).forClient(state))
                         : Optional.empty();
     }

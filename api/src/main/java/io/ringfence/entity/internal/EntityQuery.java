@@ -7,6 +7,32 @@ public sealed interface EntityQuery {
     /** Queries the {@link EntityReply.State} of one entity. */
     record Read(String id) implements EntityQuery {}
 
-    /** Watches some entities of one partition. */
-    record Follow(List<String> ids) implements EntityQuery {}
+    /**
+     * Watches some entities of one partition. Each id sets one bit of the filter, so that a poll
+     * stays small however many it follows. The client drops the changes of other ids that match.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+    record Follow(byte[] filter) implements EntityQuery {
+        private static final int BYTES_PER_ID = 64;
+        private static final int IDS_OF_FULL_SIZE = 64;
+
+        public static Follow of(List<String> ids) {
+            byte[] filter = new byte[BYTES_PER_ID * Math.min(ids.size(), IDS_OF_FULL_SIZE)];
+            for (String id : ids) {
+                int bit = bitOf(id, filter);
+                filter[bit / Byte.SIZE] |= (byte) (1 << (bit % Byte.SIZE));
+            }
+            return new Follow(filter);
+        }
+
+        boolean matches(String id) {
+            int bit = bitOf(id, filter);
+            return (filter[bit / Byte.SIZE] & (1 << (bit % Byte.SIZE))) != 0;
+        }
+
+        /** Clients and nodes of all releases must agree on this function. */
+        private static int bitOf(String id, byte[] filter) {
+            return Math.floorMod(id.hashCode(), filter.length * Byte.SIZE);
+        }
+    }
 }

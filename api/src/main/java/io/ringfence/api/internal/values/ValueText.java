@@ -14,6 +14,11 @@ public final class ValueText {
     private static final int ELEMENTS_MAX = 5;
     private static final int LEVELS_MAX = 2;
 
+    /** An internal value that is named like the user's value in it. */
+    public interface Wrapper {
+        Object value();
+    }
+
     private ValueText() {}
 
     public static String of(Object value) {
@@ -38,6 +43,7 @@ public final class ValueText {
 
     /** The name of the value's class, without its package. */
     public static String typeOf(Object value) {
+        if (value instanceof Wrapper wrapper) return typeOf(wrapper.value());
         Class<?> type = value instanceof Enum<?> e ? e.getDeclaringClass() : value.getClass();
         return type.getSimpleName().isEmpty() ? type.getName() : type.getSimpleName();
     }

@@ -1,0 +1,98 @@
+package io.ringfence.entity;
+
+import akka.NotUsed;
+import akka.actor.typed.ActorRef;
+import akka.stream.javadsl.Source;
+import io.ringfence.api.Change;
+import io.ringfence.api.Consistency;
+import io.ringfence.api.Outcome;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * A client of one kind of {@link Entity}. Get it from {@code ReplicaHost.entities}, or from {@link
+ * io.ringfence.api.RingfenceClient#entities}. Thread-safe. Its stages never complete exceptionally,
+ * and their callbacks run like those of a {@link io.ringfence.api.GroupClient}. An invalid key
+ * results in {@code Rejected(BadRequest)}. Each timeout is at most a day.
+ *
+ * @param <S> the state of one entity
+ * @param <C> commands
+ * @param <R> replies
+ */
+public interface EntityClient<S, C, R> {
+    /**
+     * Submits a command that is applied exactly once, also across leader changes and moves. See
+     * {@link io.ringfence.api.PartitionedClient#submit(Object, Duration)}.
+     */
+    default CompletionStage<Outcome<R>> submit(C command, Duration within) {
+        return submit(command, Map.of(), within);
+    }
+
+    /** Submits a command with metadata, which the commands that it causes inherit. */
+    CompletionStage<Outcome<R>> submit(C command, Map<String, String> metadata, Duration within);
+
+    /** Reads an entity's state linearizably. It is {@link Entity#empty} if there is no entity. */
+    default CompletionStage<Outcome<S>> state(String key, Duration within) {
+        return state(key, Consistency.LINEARIZABLE, within);
+    }
+
+    /** Reads with that consistency. An entry id must come from an outcome for the same key. */
+    CompletionStage<Outcome<S>> state(String key, Consistency consistency, Duration within);
+
+    /**
+     * Submits a command, and waits until the state of its entity satisfies the condition, also
+     * across leader changes and moves. The condition is tested on the state right after the
+     * command, even if that changed nothing, and then on each later state, as {@link #watch}
+     * delivers them. So a retry gets the same result, if the entity still has that state, and
+     * ignores the repeated command. The command's reply is dropped.
+     *
+     * <ul>
+     *   <li>{@code Done} has the first state that satisfied the condition.
+     *   <li>{@code Rejected} means that the command was not applied. It is {@code Overloaded} while
+     *       this client has {@code ringfence.client.requests} waits.
+     *   <li>{@code Unknown} means that the time has passed, or that the condition threw. The reason
+     *       says so if the command is known to be applied. Continue with {@link #await}.
+     * </ul>
+     *
+     * <p>If a wait falls behind the changes that the nodes keep ({@code
+     * ringfence.watches.kept-size}), it continues with the current state. Only then can it miss a
+     * state, and the reason of a later timeout says so.
+     *
+     * @param within for the command and the wait together
+     * @param condition runs in this process like a callback, and should not block
+     */
+    default CompletionStage<Outcome<S>> submitAndAwait(
+            C command, Duration within, Predicate<? super S> condition) {
+        return submitAndAwait(command, Map.of(), within, condition);
+    }
+
+    /** Like {@link #submitAndAwait(Object, Duration, Predicate)}, with metadata. */
+    CompletionStage<Outcome<S>> submitAndAwait(
+            C command,
+            Map<String, String> metadata,
+            Duration within,
+            Predicate<? super S> condition);
+
+    /**
+     * Waits like {@link #submitAndAwait(Object, Duration, Predicate)}, starting with the current
+     * state. {@code Rejected} means that the wait did not start.
+     */
+    CompletionStage<Outcome<S>> await(String key, Duration within, Predicate<? super S> condition);
+
+    /**
+     * The current state, and then the state after each decision that has events or deletes, in
+     * order. One that does both has two elements with the same entry: the final state, and {@link
+     * Entity#empty}. The stream waits while no node can be reached, and completes when the host or
+     * the service stops. It fails with {@link io.ringfence.api.WatchEnded} if the key is invalid,
+     * or if it falls behind the changes that the nodes keep.
+     */
+    Source<Change<S>, NotUsed> watch(String key);
+
+    /**
+     * This client as an actor, for {@code ask} and for other actors of this JVM. On a host, the
+     * actor stops with the current actor system, and a later call returns a new one.
+     */
+    ActorRef<EntityMessage<S, C, R>> ref();
+}

@@ -1,0 +1,117 @@
+package io.ringfence.entity.internal.client;
+
+import akka.NotUsed;
+import akka.japi.Pair;
+import akka.stream.javadsl.Source;
+import io.ringfence.api.Change;
+import io.ringfence.api.Changes;
+import io.ringfence.api.Consistency;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.PartitionedClient;
+import io.ringfence.api.WatchEnded;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.entity.internal.EntityQuery;
+import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.Kind;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Rejection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The successive states of one entity. The caller keeps the position. Thread-safe. */
+record StateFeed<S>(
+        Kind<S, ?, ?, ?> kind,
+        String id,
+        PartitionedClient<Object, EntityReply> partitions,
+        SharedPolls polls) {
+    /** The position that stands for the current state. No entry has this index. */
+    static final Index CURRENT = Index.ZERO;
+
+    /** How long the request of a cancelled stream may remain. */
+    private static final Duration STREAM_WAIT = Duration.ofSeconds(5);
+
+    /** The current state as the only change. */
+    CompletionStage<Outcome<Changes<S>>> read(Consistency consistency, Duration within) {
+        return partitions
+                .query(new EntityQuery.Read(id), consistency, within)
+                .thenApply(this::startingAt);
+    }
+
+    /** The start of the feed at the entry of a read, or of an awaited command. */
+    Outcome<Changes<S>> startingAt(Outcome<EntityReply> outcome) {
+        if (!(outcome instanceof Outcome.Done<EntityReply> done)) return Requester.notDone(outcome);
+        Index index = done.at().index();
+        Changes<EntityReply> first =
+                done.result() instanceof EntityReply.State
+                        ? new Changes<>(
+                                List.of(new Change<>(done.at(), done.result())), index.next())
+                        : new Changes<>(List.of(), index);
+        return decoded(done.map(reply -> first));
+    }
+
+    /** The next states from that position on. There are none while the group cannot be reached. */
+    CompletionStage<Outcome<Changes<S>>> next(Index position, Deadline deadline) {
+        if (!position.equals(CURRENT)) {
+            return polls.changes(id, position, deadline).thenApply(this::decoded);
+        }
+        Outcome<Changes<S>> none =
+                new Outcome.Done<>(new Changes<>(List.of(), CURRENT), EntryId.ZERO);
+        return read(Consistency.LINEARIZABLE, deadline.left())
+                .thenCompose(
+                        outcome ->
+                                polls.isTemporary(outcome)
+                                        ? polls.pause().thenApply(over -> none)
+                                        : CompletableFuture.completedFuture(outcome));
+    }
+
+    Source<Change<S>, NotUsed> stream() {
+        return Source.unfoldAsync(
+                        CURRENT,
+                        from -> next(from, Deadline.after(STREAM_WAIT)).thenApply(this::step))
+                .mapConcat(states -> states);
+    }
+
+    private Optional<Pair<Index, List<Change<S>>>> step(Outcome<Changes<S>> outcome) {
+        if (outcome instanceof Outcome.Done<Changes<S>> done) {
+            return Optional.of(Pair.create(done.result().next(), done.result().changes()));
+        }
+        if (polls.isStopped()) return Optional.empty();
+        throw new WatchEnded(rejectionOf(outcome));
+    }
+
+    /** A read is {@code Unknown} only if its response is malformed. */
+    static Rejection rejectionOf(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Rejected<?> rejected
+                ? rejected.rejection()
+                : new Rejection.Failed(((Outcome.Unknown<?>) outcome).reason());
+    }
+
+    private Outcome<Changes<S>> decoded(Outcome<Changes<EntityReply>> outcome) {
+        try {
+            return outcome.map(this::states);
+        } catch (Throwable e) {
+            String reason = "this client cannot read a state of the kind " + kind.name();
+            return new Outcome.Rejected<>(
+                    new Rejection.Failed(reason + ": " + FailureText.part(e)));
+        }
+    }
+
+    private Changes<S> states(Changes<EntityReply> received) {
+        List<Change<S>> states = new ArrayList<>();
+        for (Change<EntityReply> change : received.changes()) {
+            EntityReply.State state = (EntityReply.State) change.what();
+            states.add(new Change<>(change.at(), kind.received(state)));
+            if (state.deleted() && state.json().length > 0) {
+                states.add(new Change<>(change.at(), kind.entity().empty()));
+            }
+        }
+        return new Changes<>(states, received.next());
+    }
+}
