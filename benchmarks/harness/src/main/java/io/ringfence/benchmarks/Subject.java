@@ -12,6 +12,7 @@ enum Subject {
     RINGFENCE_CLIENT_TLS("ringfence", "RingfenceTlsClientPeer"),
     RINGFENCE_EVENTS("ringfence", "RingfenceEventsPeer"),
     RINGFENCE_SESSIONS("ringfence", "RingfenceSessionsPeer"),
+    RINGFENCE_ENTITIES("ringfence", "RingfenceEntitiesPeer"),
     RINGFENCE_DELAYED("ringfence", "RingfenceDelayedPeer"),
     ZOOKEEPER("zookeeper", "ZookeeperPeer"),
     JRAFT("jraft", "JraftPeer", "java.lang", "java.util");

@@ -87,7 +87,7 @@ record MemberClient<C, R>(
         return done(group.query(gets.apply(key), TIMEOUT));
     }
 
-    private CompletableFuture<?> done(CompletionStage<Outcome<R>> stage) {
+    static <R> CompletableFuture<?> done(CompletionStage<Outcome<R>> stage) {
         return stage.toCompletableFuture().thenApply(Outcome::orElseThrow);
     }
 

@@ -43,7 +43,7 @@ public final class Partitions {
         if (parts.contains("failover")) compareFailovers();
     }
 
-    private static double median(List<Double> values) {
+    static double median(List<Double> values) {
         return values.stream().sorted().toList().get(values.size() / 2);
     }
 

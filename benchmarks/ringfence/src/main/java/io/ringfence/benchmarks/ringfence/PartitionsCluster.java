@@ -14,18 +14,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The processes of some {@link PartitionsHost}s, which use the quick compiler. */
+/**
+ * The processes of some {@link PartitionsHost}s or {@link EntitiesHost}s, which use the quick
+ * compiler.
+ */
 final class PartitionsCluster implements AutoCloseable {
     private static final Duration FORMING = Duration.ofMinutes(5);
 
     private final Path directory = Files.createTempDirectory("ringfence-partitions");
     private final List<String> addresses = new ArrayList<>();
+    private final Class<?> application;
     private final Process[] hosts;
     private final boolean partitioned;
     private final int heapMebibytes;
     private Process service;
 
     PartitionsCluster(int nodes, boolean partitioned, int heapMebibytes) throws IOException {
+        this(PartitionsHost.class, nodes, partitioned, heapMebibytes);
+    }
+
+    PartitionsCluster(Class<?> application, int nodes, boolean partitioned, int heapMebibytes)
+            throws IOException {
+        this.application = application;
         this.hosts = new Process[nodes];
         this.partitioned = partitioned;
         this.heapMebibytes = heapMebibytes;
@@ -46,7 +56,7 @@ final class PartitionsCluster implements AutoCloseable {
         hosts[node] =
                 launch(
                         "r" + node,
-                        PartitionsHost.class,
+                        application,
                         "r" + node,
                         directory.resolve("r" + node).toString(),
                         addresses.get(node),
@@ -86,6 +96,13 @@ final class PartitionsCluster implements AutoCloseable {
     /** Does not wait for the exit, which is part of a failover. */
     void kill(int node) {
         hosts[node].destroyForcibly();
+    }
+
+    /** Stops the node, and deletes its data directory. */
+    void wipe(int node) throws IOException {
+        hosts[node].destroy();
+        hosts[node].onExit().join();
+        Directories.delete(directory.resolve("r" + node));
     }
 
     /** Waits until all nodes are ready, and lead equally many partitions. */

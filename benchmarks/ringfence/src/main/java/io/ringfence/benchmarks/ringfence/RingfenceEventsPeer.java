@@ -37,11 +37,15 @@ public class RingfenceEventsPeer implements Peer {
     public List<String> server(int index, Site site) {
         return Tethered.java(
                 OPTIONS,
-                EventMap.class,
+                application(),
                 "r" + index,
                 site.directory(index).resolve("data").toString(),
                 site.address(index, RingfenceNodes.CLUSTER),
                 String.join(",", site.addresses(RingfenceNodes.CLUSTER)));
+    }
+
+    Class<?> application() {
+        return EventMap.class;
     }
 
     @Override
@@ -50,6 +54,10 @@ public class RingfenceEventsPeer implements Peer {
         if (system == null || system.getWhenTerminated().toCompletableFuture().isDone()) {
             system = MemberClient.join(site, ConfigFactory.empty());
         }
+        return connect(system);
+    }
+
+    Client connect(ActorSystem<Void> system) throws Exception {
         GroupClient<EventMap.Command, EventMap.Reply> map =
                 RingfenceClient.get(system).group(EventMap.GROUP, new EventMap().codec());
         map.query(new EventMap.Get("first"), Duration.ofMinutes(1))
@@ -69,7 +77,7 @@ public class RingfenceEventsPeer implements Peer {
     }
 
     /** As many letters as the value has bytes. */
-    private static String text(byte[] value) {
+    static String text(byte[] value) {
         return "v".repeat(value.length);
     }
 }

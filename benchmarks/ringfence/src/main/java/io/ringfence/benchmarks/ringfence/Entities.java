@@ -1,0 +1,229 @@
+package io.ringfence.benchmarks.ringfence;
+
+import io.ringfence.ReplicaRole;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Five million entities on three nodes with heaps of 256 MiB: their writes, the rebuild of a wiped
+ * follower, and restarts and failovers beside those of 10,000 entities. The arguments select among
+ * {@code steady}, {@code full}, {@code wipe} and {@code kills}.
+ */
+public final class Entities {
+    private static final List<String> PARTS = List.of("steady", "full", "wipe", "kills");
+    private static final int NODES = 3;
+    private static final int HEAP_MEBIBYTES = 256;
+    private static final int MANY = 5_000_000;
+    private static final int FEW = 10_000;
+    private static final int FILL_STEP = 500_000;
+    private static final int REPORT_SECONDS = 30;
+    private static final int TURNS = 5;
+    private static final Duration WAIT_MAX = Duration.ofMinutes(10);
+
+    private record Writes(long done, long failed, long longestMillis) {
+        static Writes of(List<String> words) {
+            return new Writes(
+                    Long.parseLong(words.get(0)),
+                    Long.parseLong(words.get(1)),
+                    Long.parseLong(words.get(2)));
+        }
+
+        Writes plus(Writes other) {
+            return new Writes(
+                    done + other.done,
+                    failed + other.failed,
+                    Math.max(longestMillis, other.longestMillis));
+        }
+
+        String in(double seconds) {
+            return String.format(
+                    Locale.ROOT,
+                    "%,.0f writes a second, %d failed, the longest took %d ms",
+                    done / seconds,
+                    failed,
+                    longestMillis);
+        }
+    }
+
+    private record Replica(String role, long applied, long snapshot, long term) {
+        boolean votes() {
+            return role.equals(ReplicaRole.FOLLOWER.toString())
+                    || role.equals(ReplicaRole.LEADER.toString());
+        }
+    }
+
+    private record Kill(double failoverSeconds, double restartSeconds) {}
+
+    private final PartitionsCluster cluster;
+    private final int keys;
+
+    private Entities(PartitionsCluster cluster, int keys) {
+        this.cluster = cluster;
+        this.keys = keys;
+    }
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        List<String> parts = arguments.length == 0 ? PARTS : List.of(arguments);
+        if (!PARTS.containsAll(parts)) {
+            System.err.println("usage: benchmarks/run entities [steady] [full] [wipe] [kills]");
+            System.exit(2);
+        }
+        try (PartitionsCluster large = newCluster()) {
+            Entities many = new Entities(large, MANY).fill();
+            if (parts.contains("full")) many.load("512 outstanding", 0, Duration.ofMinutes(3));
+            if (parts.contains("wipe")) many.wipe();
+            if (parts.contains("kills")) compareKills(many);
+            if (parts.contains("steady")) many.load("a steady rate", 1_000, Duration.ofMinutes(10));
+        }
+    }
+
+    private static PartitionsCluster newCluster() throws IOException {
+        return new PartitionsCluster(EntitiesHost.class, NODES, false, HEAP_MEBIBYTES);
+    }
+
+    private Entities fill() throws IOException, InterruptedException {
+        cluster.startAll();
+        for (int from = 0; from < keys; from += FILL_STEP) {
+            int to = Math.min(keys, from + FILL_STEP);
+            long startNanos = System.nanoTime();
+            Writes writes = Writes.of(cluster.ask(leader(), "fill " + from + " " + to));
+            print("  %,d entities: %s", to, writes.in(secondsSince(startNanos)));
+            if (writes.failed() > 0) throw new IOException("not all entities were created");
+        }
+        return this;
+    }
+
+    private void load(String title, int perSecond, Duration length)
+            throws IOException, InterruptedException {
+        int node = leader();
+        long term = replica(node).term();
+        long startNanos = System.nanoTime();
+        cluster.ask(node, "start " + keys + " " + perSecond);
+        Writes all = new Writes(0, 0, 0);
+        for (int seconds = REPORT_SECONDS;
+                seconds <= length.toSeconds();
+                seconds += REPORT_SECONDS) {
+            TimeUnit.SECONDS.sleep(REPORT_SECONDS);
+            Writes writes = Writes.of(cluster.ask(node, "figures"));
+            print(
+                    "  after %d s: %s; snapshot at %,d",
+                    seconds, writes.in(REPORT_SECONDS), replica(node).snapshot());
+            all = all.plus(writes);
+        }
+        all = all.plus(Writes.of(cluster.ask(node, "stop")));
+        print(
+                "%s for %d minutes: %s; %d elections",
+                title,
+                length.toMinutes(),
+                all.in(secondsSince(startNanos)),
+                replica(node).term() - term);
+    }
+
+    private void wipe() throws IOException, InterruptedException {
+        int leader = leader();
+        int follower = (leader + 1) % NODES;
+        cluster.wipe(follower);
+        long applied = replica(leader).applied();
+        long startNanos = System.nanoTime();
+        cluster.ask(leader, "start " + keys + " 500");
+        cluster.start(follower);
+        await(follower, replica -> replica.votes() && replica.applied() > applied);
+        double seconds = secondsSince(startNanos);
+        print(
+                "a wiped follower votes again after %.0f s, under %s",
+                seconds, Writes.of(cluster.ask(leader, "stop")).in(seconds));
+    }
+
+    private static void compareKills(Entities many) throws IOException, InterruptedException {
+        try (PartitionsCluster small = newCluster()) {
+            Entities few = new Entities(small, FEW).fill();
+            many.snapshot();
+            few.snapshot();
+            List<Kill> ofMany = new ArrayList<>();
+            List<Kill> ofFew = new ArrayList<>();
+            for (int turn = 0; turn < TURNS; turn++) {
+                ofFew.add(few.killLeader());
+                ofMany.add(many.killLeader());
+            }
+            compare("failover", ofMany, ofFew, Kill::failoverSeconds);
+            compare("restart", ofMany, ofFew, Kill::restartSeconds);
+        }
+    }
+
+    private static void compare(
+            String what, List<Kill> many, List<Kill> few, Function<Kill, Double> figure) {
+        double large = Partitions.median(many.stream().map(figure).toList());
+        double small = Partitions.median(few.stream().map(figure).toList());
+        print(
+                "%s, %,d : %,d entities: %.2f s : %.2f s = %.2f",
+                what, MANY, FEW, large, small, large / small);
+    }
+
+    /** Gives both clusters equally long logs to replay. */
+    private void snapshot() throws IOException, InterruptedException {
+        long index = Long.parseLong(cluster.ask(leader(), "snapshot").get(0));
+        for (int node = 0; node < NODES; node++)
+            await(node, replica -> replica.snapshot() >= index);
+    }
+
+    /** The restart lasts from the start of the JVM until its replica has applied the whole log. */
+    private Kill killLeader() throws IOException, InterruptedException {
+        int victim = leader();
+        int witness = (victim + 1) % NODES;
+        cluster.ask(witness, "start " + keys + " 200");
+        TimeUnit.SECONDS.sleep(4);
+        cluster.ask(witness, "figures");
+        cluster.kill(victim);
+        TimeUnit.SECONDS.sleep(3);
+        Writes writes = Writes.of(cluster.ask(witness, "stop"));
+        long applied = replica(witness).applied();
+        long startNanos = System.nanoTime();
+        cluster.start(victim);
+        await(victim, replica -> replica.votes() && replica.applied() >= applied);
+        Kill kill = new Kill(writes.longestMillis() / 1e3, secondsSince(startNanos));
+        print(
+                "  %,d entities: failover %.2f s, %d writes failed, restart %.1f s",
+                keys, kill.failoverSeconds(), writes.failed(), kill.restartSeconds());
+        return kill;
+    }
+
+    private int leader() throws IOException, InterruptedException {
+        cluster.awaitEven();
+        return Integer.parseInt(cluster.ask(0, "leaders").get(0).substring(1));
+    }
+
+    private Replica replica(int node) throws IOException {
+        List<String> words = cluster.ask(node, "replica");
+        return new Replica(
+                words.get(0),
+                Long.parseLong(words.get(1)),
+                Long.parseLong(words.get(2)),
+                Long.parseLong(words.get(3)));
+    }
+
+    private void await(int node, Predicate<Replica> condition)
+            throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        while (!condition.test(replica(node))) {
+            if (secondsSince(startNanos) > WAIT_MAX.toSeconds()) {
+                throw new IOException("after " + WAIT_MAX + ", r" + node + " is " + replica(node));
+            }
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+    }
+
+    private static double secondsSince(long startNanos) {
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation is in a library that we do not use
+    private static void print(String format, Object... values) {
+        System.out.println(String.format(Locale.ROOT, format, values));
+    }
+}

@@ -1,0 +1,158 @@
+package io.ringfence.benchmarks.ringfence;
+
+import io.ringfence.Group;
+import io.ringfence.HostedPartitions;
+import io.ringfence.ReplicaHost;
+import io.ringfence.api.Outcome;
+import io.ringfence.entity.EntityClient;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+
+/** One node of {@link Entities}. It responds to each line of its input with a line of figures. */
+public final class EntitiesHost {
+    /** With its JSON and an id such as {@code value/k1234567}, an entity has 137 bytes. */
+    private static final String VALUE = "v".repeat(111);
+
+    private static final int OUTSTANDING = 512;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final ReplicaHost<?, ?> host;
+    private final HostedPartitions<?, ?> partitions;
+    private final EntityClient<Value.State, EventMap.Put, EventMap.Reply> values;
+    private final LongAdder done = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+    private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
+    private final Semaphore window = new Semaphore(OUTSTANDING);
+    private Thread writer;
+    private volatile boolean writing;
+
+    private EntitiesHost(Group<?, ?, ?> group, ReplicaHost<?, ?> host) {
+        this.host = host;
+        this.partitions = host.partitioned(group);
+        this.values = host.entities(Value.class);
+    }
+
+    /** Takes its id, its directory, its address, and the seed nodes. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        Group<?, ?, ?> group = Value.group();
+        try (var host = Value.start(group, arguments)) {
+            EntitiesHost node = new EntitiesHost(group, host);
+            BufferedReader input =
+                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
+                System.out.println(PartitionsHost.RESULT + node.respond(line.split(" ", -1)));
+            }
+        }
+    }
+
+    private Object respond(String[] words) throws InterruptedException {
+        return switch (words[0]) {
+            case "ready" -> host.readiness().toCompletableFuture().join().ready();
+            case "leaders" -> partitions.current().flatMap(all -> all.view().leader(0)).orElse("-");
+            case "replica" -> replica();
+            case "snapshot" ->
+                    partitions
+                            .snapshot(TIMEOUT)
+                            .toCompletableFuture()
+                            .join()
+                            .get(0)
+                            .orElseThrow()
+                            .index()
+                            .value();
+            case "fill" -> fill(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+            case "start" -> start(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+            case "figures" -> figures();
+            case "stop" -> stop();
+            default -> throw new IllegalArgumentException(words[0]);
+        };
+    }
+
+    /** The local replica's role, its applied index, the index of its snapshot, and its term. */
+    private String replica() {
+        return partitions
+                .current()
+                .flatMap(all -> all.replica(0))
+                .map(handle -> handle.status().toCompletableFuture().join())
+                .map(
+                        s ->
+                                "%s %s %s %s"
+                                        .formatted(
+                                                s.replicaRole(),
+                                                s.appliedIndex(),
+                                                s.snapshot().index().value(),
+                                                s.term()))
+                .orElse("- 0 0 0");
+    }
+
+    private String fill(int fromKey, int toKey) {
+        for (int key = fromKey; key < toKey; key++) write(key);
+        return finish();
+    }
+
+    /** Writes to random keys until it is stopped; with a rate of 0, as fast as it can. */
+    private boolean start(int keys, int perSecond) {
+        writing = true;
+        writer = new Thread(() -> writeAny(keys, perSecond), "writer");
+        writer.setDaemon(true);
+        writer.start();
+        return true;
+    }
+
+    private void writeAny(int keys, int perSecond) {
+        long dueNanos = System.nanoTime();
+        while (writing) {
+            write(ThreadLocalRandom.current().nextInt(keys));
+            if (perSecond == 0) continue;
+            dueNanos += TimeUnit.SECONDS.toNanos(1) / perSecond;
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+        }
+    }
+
+    private void write(int key) {
+        window.acquireUninterruptibly();
+        long startNanos = System.nanoTime();
+        values.submit(new EventMap.Put("k" + key, VALUE), TIMEOUT)
+                .thenAccept(outcome -> count(outcome, startNanos));
+    }
+
+    private void count(Outcome<?> outcome, long startNanos) {
+        longestNanos.accumulate(System.nanoTime() - startNanos);
+        if (outcome instanceof Outcome.Done) {
+            done.increment();
+        } else {
+            if (failed.sum() == 0) System.err.println("a write failed: " + outcome);
+            failed.increment();
+        }
+        window.release();
+    }
+
+    private String stop() throws InterruptedException {
+        writing = false;
+        writer.join();
+        return finish();
+    }
+
+    private String finish() {
+        window.acquireUninterruptibly(OUTSTANDING);
+        window.release(OUTSTANDING);
+        return figures();
+    }
+
+    /** Since the last call: the writes that were done, those that failed, and the longest in ms. */
+    private String figures() {
+        return done.sumThenReset()
+                + " "
+                + failed.sumThenReset()
+                + " "
+                + longestNanos.getThenReset() / 1_000_000;
+    }
+}
