@@ -5,6 +5,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine.EncodingFailure;
+import io.ringfence.api.internal.MachineOfKinds;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,6 +66,10 @@ record Call(Codec<?, ?> codec, LogEntry at, Object command) {
             if (Shape.containsNull(command)) return Optional.empty();
             throw error(method, e);
         } catch (EncodingFailure e) {
+            // The decision of an entity encodes its values, and a codec may replace a null.
+            if (codec instanceof MachineOfKinds.Commands && Shape.containsNull(command)) {
+                return Optional.empty();
+            }
             throw violation(Property.NO_PROGRAMMING_ERROR, e.getMessage()).causedBy(e);
         } catch (Exception e) {
             return Optional.empty();

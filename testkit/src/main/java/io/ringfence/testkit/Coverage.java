@@ -1,7 +1,7 @@
 package io.ringfence.testkit;
 
-import com.fasterxml.jackson.databind.JavaType;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.values.ValueText;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,12 +32,22 @@ final class Coverage {
         return value instanceof Enum<?> ? value : value.getClass();
     }
 
+    /** Prints the kinds that were not reached, or fails if only the exempt ones may be missing. */
+    void report(StateMachine<?, ?, ?> machine, Optional<List<Class<?>>> exempt) {
+        Optional<String> gaps = gaps(machine, exempt.orElse(List.of()));
+        if (gaps.isEmpty()) return;
+        if (exempt.isPresent()) throw new AssertionError(gaps.get());
+        System.err.println("MachineCheck: " + gaps.get());
+    }
+
     /** A sentence that names the kinds that were not reached; empty if there are none. */
-    Optional<String> gaps(StateMachine<?, ?, ?> machine, List<Class<?>> exempt) {
+    private Optional<String> gaps(StateMachine<?, ?, ?> machine, List<Class<?>> exempt) {
         List<String> parts = new ArrayList<>();
-        missing("commands", DeclaredTypes.commands(machine), commands, exempt)
-                .ifPresent(parts::add);
-        missing("events", DeclaredTypes.events(machine), events, exempt).ifPresent(parts::add);
+        for (String role : List.of(ReleaseTypes.COMMANDS, ReleaseTypes.EVENTS)) {
+            Set<Object> reached = role.equals(ReleaseTypes.COMMANDS) ? commands : events;
+            missing(role, DeclaredTypes.classes(machine, role), reached, exempt)
+                    .ifPresent(parts::add);
+        }
         if (parts.isEmpty()) return Optional.empty();
         return Optional.of(
                 "the check never reached "
@@ -47,9 +57,9 @@ final class Coverage {
     }
 
     private static Optional<String> missing(
-            String what, JavaType declared, Set<Object> reached, List<Class<?>> exempt) {
+            String what, Stream<Class<?>> declared, Set<Object> reached, List<Class<?>> exempt) {
         List<String> names =
-                kinds(declared.getRawClass(), exempt)
+                declared.flatMap(type -> kinds(type, exempt))
                         .filter(kind -> !reached.contains(kind))
                         .filter(
                                 kind ->

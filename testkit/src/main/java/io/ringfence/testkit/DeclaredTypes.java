@@ -7,6 +7,10 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.JsonCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.entity.internal.EntityMachine;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The types of the commands and the events of a state machine; {@code Object} where none is
@@ -15,7 +19,17 @@ import io.ringfence.api.internal.EventSourcedMachine;
 final class DeclaredTypes {
     private DeclaredTypes() {}
 
-    static JavaType events(StateMachine<?, ?, ?> machine) {
+    /** The class of the commands or the events; in a group of entities, that of each kind. */
+    static Stream<Class<?>> classes(StateMachine<?, ?, ?> machine, String role) {
+        Optional<EntityMachine> entities = EntityMachine.in(machine);
+        if (entities.isPresent()) {
+            return entities.get().kindTypes().values().stream().map(kind -> kind.classOf(role));
+        }
+        JavaType type = role.equals(ReleaseTypes.COMMANDS) ? commands(machine) : events(machine);
+        return Stream.of(type.getRawClass());
+    }
+
+    private static JavaType events(StateMachine<?, ?, ?> machine) {
         return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
                 ? typeArgument(sourced.definition(), EventSourced.class, 2)
                 : TypeFactory.unknownType();

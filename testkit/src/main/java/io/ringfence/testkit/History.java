@@ -65,11 +65,7 @@ final class History<S, C, R> {
         if (mayWrite) {
             write(log);
         } else if (!file.exists()) {
-            throw new AssertionError(
-                    file.path()
-                            + " is missing. Run this test on your own machine, and commit the file"
-                            + " that it writes. On a build server, and where the sources are"
-                            + " read-only, it writes none");
+            throw HistoryFile.missing(file.path());
         }
     }
 

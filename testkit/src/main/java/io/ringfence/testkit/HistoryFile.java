@@ -32,6 +32,14 @@ record HistoryFile(Path path, int version, HistoryKind kind) {
         }
     }
 
+    static AssertionError missing(Path path) {
+        return new AssertionError(
+                path
+                        + " is missing. Run this test on your own machine, and commit the file that"
+                        + " it writes. On a build server, and where the sources are read-only, it"
+                        + " writes none");
+    }
+
     static void write(Path path, List<String> lines) {
         try {
             Files.createDirectories(path.toAbsolutePath().getParent());

@@ -1,5 +1,6 @@
 package io.ringfence.testkit;
 
+import io.ringfence.entity.internal.EntityMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,6 +42,7 @@ record HistoryFolder(Path path, boolean mayWrite) {
 
     /** Omits the package, so that the class can be moved. */
     private static String name(Class<?> machine) {
+        if (machine == EntityMachine.class) return "entities";
         String name = machine.getName();
         return name.substring(name.lastIndexOf('.') + 1).replace('$', '.');
     }

@@ -3,12 +3,16 @@ package io.ringfence.testkit;
 import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.TypeCheck;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.internal.EntityMachine;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -126,6 +130,17 @@ public final class MachineCheck<S, C, R> {
         if (source.length != 1) throw new IllegalArgumentException("one state machine at a time");
         EventSourcedSource<S, C, E, R> only = source[0];
         return draft(clients -> new EventCheckSuite<>(only, clients));
+    }
+
+    /**
+     * Starts a check of the kinds of entity of one group. Continue with {@link
+     * EntityCheck#commands}.
+     */
+    @SafeVarargs
+    public static EntityCheck ofEntities(Supplier<? extends Entity<?, ?, ?, ?>>... kinds) {
+        List<Entity<?, ?, ?, ?>> all = new ArrayList<>();
+        for (Supplier<? extends Entity<?, ?, ?, ?>> kind : kinds) all.add(kind.get());
+        return new EntityCheck(EntityMachine.of(all));
     }
 
     private static <S, C, R> Draft<S, C, R> draft(Function<Generators<C>, CheckSuite<C>> machine) {
@@ -299,7 +314,8 @@ public final class MachineCheck<S, C, R> {
                     new MessagesCheck<>(
                             (Partitioned<S, C, ?, R>) keyed,
                             clients,
-                            invariant.orElse(states -> true),
+                            (run, some) -> some,
+                            run -> invariant.isEmpty() || invariant.get().test(run.states()),
                             coverage::command));
         }
         if (invariant.isEmpty()) return Optional.empty();
@@ -309,9 +325,6 @@ public final class MachineCheck<S, C, R> {
 
     private void report(Coverage coverage, CheckSuite<C> suite) {
         suite.events().forEach(coverage::event);
-        Optional<String> gaps = coverage.gaps(suite.machine(), exempt.orElse(List.of()));
-        if (gaps.isEmpty()) return;
-        if (exempt.isPresent()) throw new AssertionError(gaps.get());
-        System.err.println("MachineCheck: " + gaps.get());
+        coverage.report(suite.machine(), exempt);
     }
 }

@@ -5,6 +5,8 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.MutationGuard;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
@@ -83,6 +85,16 @@ public final class MachineRun<S, C, E, R> {
         return new PartitionedRun<>(machine, partitions);
     }
 
+    /**
+     * Runs the kinds of entity of one group.
+     *
+     * @throws IllegalArgumentException if two kinds have the same name, or take the same command
+     */
+    public static EntityRun entities(Entity<?, ?, ?, ?>... kinds) {
+        EntityMachine machine = EntityMachine.of(List.of(kinds));
+        return new EntityRun(machine, partitioned(machine, EntityRun.PARTITIONS));
+    }
+
     /** Sets {@link Context#version}, as during an upgrade. The default is the latest version. */
     public MachineRun<S, C, E, R> atVersion(int active) {
         if (active < 1 || active > machine.version()) {
@@ -156,6 +168,14 @@ public final class MachineRun<S, C, E, R> {
                     machine.onTimer(state, next(Metadata.NONE), timer.key(), guard);
             append(decided, decided.effects().firing(timer.key(), nowMillis), Metadata.NONE);
         }
+    }
+
+    /** Decides on a timer as at that time, and drops the decision. */
+    void tryTimer(String key, Instant at) {
+        long millis = Math.max(nowMillis, at.toEpochMilli());
+        Context context =
+                new Context(EntryId.of(1, index + 1), millis, version, millis - stepsMillis);
+        machine.onTimer(state, context, key, guard);
     }
 
     private Context next(Metadata metadata) {

@@ -1,13 +1,21 @@
 package io.ringfence.testkit;
 
 import io.ringfence.api.Partitioned;
+import io.ringfence.api.internal.EventSourcedMachine.EncodingFailure;
+import io.ringfence.api.internal.values.ReadBackFailure;
+import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.EntityMachine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -16,13 +24,15 @@ import java.util.random.RandomGenerator;
  * Runs generated commands on the partitions of a state machine, and delays and interleaves the
  * messages that they cause.
  *
- * @param delivered receives each message
+ * @param shown what the generator gets, given the run and the state of some partition
+ * @param decided receives each command and each message
  */
 record MessagesCheck<S, C, E, R>(
         Partitioned<S, C, E, R> machine,
         Generators<C> clients,
-        Predicate<List<S>> invariant,
-        Consumer<C> delivered) {
+        BiFunction<PartitionedRun<S, C, E, R>, S, Object> shown,
+        Predicate<PartitionedRun<S, C, E, R>> invariant,
+        Consumer<C> decided) {
     /** With one partition all messages are in order, and with more they overtake each other. */
     private static final List<Integer> COUNTS = List.of(1, 2, 7);
 
@@ -33,8 +43,15 @@ record MessagesCheck<S, C, E, R>(
     private static final int STEPS_SHOWN = 12;
     private static final Duration JUMP_MAX = Duration.ofDays(3_650);
 
-    void check(long seed) {
-        for (int count : COUNTS) new Run(seed, count).run();
+    /** Returns the events of all partitions. */
+    List<E> check(long seed) {
+        List<E> events = new ArrayList<>();
+        for (int count : COUNTS) {
+            Run one = new Run(seed, count);
+            one.run();
+            one.run.partitions().forEach(each -> events.addAll(each.events()));
+        }
+        return events;
     }
 
     private final class Run {
@@ -64,14 +81,29 @@ record MessagesCheck<S, C, E, R>(
 
         private void submit(int number) {
             S some = run.states().get(random.nextInt(run.states().size()));
-            C command = clients.command(some, seed, number);
+            C command = clients.command(shown.apply(run, some), seed, number);
             MachineRun<S, C, E, R> partition = run.forKey(key(command));
+            decided.accept(command);
+            advance(partition, Duration.ZERO);
             try {
                 partition.submit(command);
                 steps.add("command " + command);
-            } catch (RuntimeException rejection) {
+            } catch (RuntimeException e) {
                 steps.add("rejected " + command);
+                // Leaders finds these mistakes in other state machines.
+                if (machine instanceof EntityMachine && isMistake(e, command)) {
+                    throw violation(
+                                    Property.NO_PROGRAMMING_ERROR,
+                                    "the last command fails: " + e.getMessage())
+                            .causedBy(e);
+                }
             }
+        }
+
+        private static boolean isMistake(RuntimeException e, Object command) {
+            return e instanceof EncodingFailure
+                    || e instanceof ReadBackFailure
+                    || (e instanceof NullPointerException && !Shape.containsNull(command));
         }
 
         private String key(C command) {
@@ -93,8 +125,34 @@ record MessagesCheck<S, C, E, R>(
                     .ifPresent(
                             until -> {
                                 steps.add("timers after " + until);
-                                run.advance(until);
+                                run.partitions().forEach(each -> advance(each, until));
                             });
+        }
+
+        private void advance(MachineRun<S, C, E, R> partition, Duration time) {
+            try {
+                partition.advance(time);
+            } catch (RuntimeException e) {
+                throw timerFailure(partition.timers().keySet().iterator().next(), e);
+            }
+        }
+
+        /** The clock may never reach an entity's next timer, because others have earlier ones. */
+        private void tryNextTimers(MachineRun<S, C, E, R> partition) {
+            Set<String> entities = new HashSet<>();
+            for (Map.Entry<String, Instant> timer : partition.timers().entrySet()) {
+                if (!entities.add(EntityIds.ownerOf(timer.getKey()))) continue;
+                if (timer.getValue().isAfter(partition.now().plus(JUMP_MAX))) return;
+                try {
+                    partition.tryTimer(timer.getKey(), timer.getValue());
+                } catch (RuntimeException e) {
+                    throw timerFailure(timer.getKey(), e);
+                }
+            }
+        }
+
+        private Violation timerFailure(String key, RuntimeException e) {
+            return violation(Property.TIMERS_FIRE, "the timer " + key + " throws " + e).causedBy(e);
         }
 
         private boolean deliverOne(int down) {
@@ -103,7 +161,8 @@ record MessagesCheck<S, C, E, R>(
             if (open.isEmpty()) return false;
             PartitionedRun.Pair pair = open.get(random.nextInt(open.size()));
             C message = run.next(pair);
-            delivered.accept(message);
+            decided.accept(message);
+            advance(run.partitions().get(pair.to()), Duration.ZERO);
             steps.add("message " + message);
             try {
                 run.deliver(pair);
@@ -115,6 +174,7 @@ record MessagesCheck<S, C, E, R>(
         }
 
         private void rest() {
+            if (machine instanceof EntityMachine) run.partitions().forEach(this::tryNextTimers);
             for (int count = 0; deliverOne(-1); count++) {
                 if (count == MESSAGES_MAX) {
                     throw violation(
@@ -123,7 +183,7 @@ record MessagesCheck<S, C, E, R>(
                 }
             }
             try {
-                if (!invariant.test(run.states())) {
+                if (!invariant.test(run)) {
                     throw violation(Property.INVARIANT_HOLDS, "it is false");
                 }
             } catch (AssertionError e) {

@@ -6,6 +6,7 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.Difference;
+import io.ringfence.entity.internal.store.EntityMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,8 @@ final class Steps<S, C, R> {
     private Replicas<S> replicas(LogEntry at, S live) {
         List<byte[]> records = states.encode(at, live);
         String digest = Digests.of(records);
+        // Entities are bytes, which their decisions have read back.
+        if (live instanceof EntityMap) return new Replicas<>(live, live, digest);
         return new Replicas<>(live, states.decode(at, live, records), digest);
     }
 

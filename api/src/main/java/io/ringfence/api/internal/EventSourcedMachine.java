@@ -244,6 +244,9 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         } catch (ClassCastException e) {
             String what = "the state machine sends a " + message.getClass().getName();
             throw new EncodingFailure(what + ", which is not one of its commands" + PUBLISH, e);
+        } catch (IllegalArgumentException e) {
+            if (!(definition instanceof MachineOfKinds)) throw e;
+            throw new EncodingFailure("a command cannot be sent: " + e.getMessage(), e);
         }
     }
 

@@ -51,7 +51,14 @@ public final class TypeComparison {
         /** Such as "the field Order.note". */
         public String subject() {
             if (name().equals(role)) return "the type of the " + role;
+            if (isOfEntity()) return "the kind of entity " + member;
+            if (owner.equals(role)) return "the type of the " + role + " of " + member;
             return "the " + (owner.contains("[") ? Form.RECORD : form).member() + " " + name();
+        }
+
+        /** Whether the reader lacks a kind of entity. Their choice is named like its role. */
+        public boolean isOfEntity() {
+            return owner.equals(role) && form == Form.CHOICE && read.isEmpty();
         }
 
         /** Whether the reader lacks only the null of this field. */

@@ -81,6 +81,11 @@ public final class JsonType<T> {
         return of(mappers, form, type);
     }
 
+    /** This type in the form that leaves out no field. */
+    JsonType<T> whole() {
+        return of(mappers, JsonForm.WHOLE, declared);
+    }
+
     JsonType<T> in(int format) {
         boolean wanted = !Feature.ORDERED_JSON.isActive(format);
         return wanted == first ? this : new JsonType<>(mappers, form, declared, wanted, missing);

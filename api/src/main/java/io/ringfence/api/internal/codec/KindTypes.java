@@ -75,6 +75,11 @@ public record KindTypes<S, C, E, R>(
         return of(role).type().getRawClass();
     }
 
+    /** The JSON of a state including the fields that are not stored, because they are blank. */
+    public byte[] withAllFields(S value) {
+        return state.whole().write(value);
+    }
+
     /** Whether a stored state may lack fields whose defaults only the group knows (ADR 0073). */
     public boolean stateHasDefaults() {
         return state.hasKotlin();

@@ -36,6 +36,7 @@ final class OmittedFields {
             List<BeanPropertyWriter> fields,
             KotlinFields kotlin) {
         JsonForm form = kotlin.form();
+        if (form == JsonForm.WHOLE) return fields;
         Map<String, KotlinClass.Property> properties = KotlinFields.of(config, type);
         boolean ofKotlin = !properties.isEmpty() && KotlinFields.isCreated(type);
         Set<String> parameters = new HashSet<>();

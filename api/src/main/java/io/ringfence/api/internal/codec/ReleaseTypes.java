@@ -168,6 +168,11 @@ public final class ReleaseTypes {
     }
 
     private String refusal(Gap gap) {
+        if (gap.isOfEntity()) {
+            return gap.subject()
+                    + " was removed or renamed: keep a kind with that name() in the group, because"
+                    + " idle entities may have it";
+        }
         String retire =
                 isPermanent(gap)
                         ? ". It cannot be retired, because an idle entity may contain it"

@@ -1,0 +1,143 @@
+package io.ringfence.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.ringfence.entities.Shop;
+import io.ringfence.entity.Entity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EntityHistoryTest {
+    @TempDir Path folder;
+
+    @BeforeEach
+    void recordTheFirstRelease() {
+        check(new Cards.First()).run();
+    }
+
+    private EntityCheck check(Entity<?, ?, ?, ?> kind) {
+        return MachineCheck.ofEntities(() -> kind)
+                .commands(Cards::any)
+                .seeds(1)
+                .history(new HistoryFolder(folder, true));
+    }
+
+    private String recorded() throws IOException {
+        return Files.readString(folder.resolve("entities-values.jsonl"));
+    }
+
+    private void assertFails(Entity<?, ?, ?, ?> kind, String... words) {
+        assertThatThrownBy(check(kind)::run)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll(words);
+    }
+
+    @Test
+    void onlyAnAddedFieldOrKindAppendsToTheFile() throws IOException {
+        String first = recorded();
+        check(new Cards.First()).commands(random -> new Cards.Load("other", 77, null)).run();
+        assertThat(recorded()).isEqualTo(first);
+
+        MachineCheck.ofEntities(Cards.Noted::new, Shop.Stock::new)
+                .commands(
+                        random ->
+                                random.nextBoolean()
+                                        ? Cards.any(random)
+                                        : new Shop.Stock.Add("tea", 1))
+                .seeds(1)
+                .history(new HistoryFolder(folder, true))
+                .run();
+
+        assertThat(recorded()).startsWith(first);
+        assertThat(recorded().substring(first.length())).contains("stock/tea", "\"note\":\"gift\"");
+        assertFails(new Cards.Noted(), "the kind of entity stock was removed or renamed");
+    }
+
+    /** Reads all that a release wrote which always had a note. */
+    private static final class Strict extends Cards.Card<Strict.State> {
+        record State(long cents, String note, String owner) {
+            State {
+                if (note == null) throw new IllegalArgumentException("a note is required");
+            }
+        }
+
+        Strict() {
+            super(load -> new State(load.cents(), "gift", load.card()));
+        }
+    }
+
+    @Test
+    void aStateFromBeforeThePreviousReleaseMustStayReadable() {
+        check(new Cards.Noted()).commands(random -> new Cards.Load("a", 1, "gift")).run();
+        assertFails(
+                new Strict(),
+                "must stay readable",
+                "a note is required",
+                "entities-values.jsonl:1:");
+    }
+
+    private static final class AtLeastOne extends Cards.Card<AtLeastOne.State> {
+        record State(String owner, long cents) {
+            State {
+                cents = Math.max(1, cents);
+            }
+        }
+
+        AtLeastOne() {
+            super(load -> new State(load.card(), load.cents()));
+        }
+    }
+
+    @Test
+    void aFieldThatTheJsonLeftOutMustKeepItsValue() {
+        assertFails(
+                new AtLeastOne(),
+                "read as another value",
+                "before: {\"cents\":0",
+                "now: {\"cents\":1");
+    }
+
+    private static final class Doubling extends Cards.Card<Doubling.Balance> {
+        record Balance(@JsonProperty("owner") String holder, long cents) {}
+
+        Doubling() {
+            super(load -> new Balance(load.card(), 2 * load.cents()));
+        }
+    }
+
+    @Test
+    void rulesAndNamesInTheCodeMayChange() throws IOException {
+        String first = recorded();
+        check(new Doubling()).run();
+        assertThat(recorded()).isEqualTo(first);
+    }
+
+    private static final class Renamed extends Cards.First {
+        @Override
+        public String name() {
+            return "voucher";
+        }
+    }
+
+    @Test
+    void theNameTheKeysAndTheFieldsOfAKindAreFixed() {
+        assertFails(new Renamed(), "the kind of entity card was removed or renamed");
+        assertFails(
+                new Cards.OtherKeys(), "was for the entity \"card/Card", "is now for \"card/card");
+        assertFails(new Cards.WithoutOwner(), "card:State.owner", "cannot be retired");
+    }
+
+    @Test
+    void aBuildServerWritesNothing() {
+        Path empty = folder.resolve("empty");
+        assertThatThrownBy(check(new Cards.First()).history(new HistoryFolder(empty, false))::run)
+                .hasMessageContaining("entities-values.jsonl is missing");
+        assertThat(empty).doesNotExist();
+    }
+}
