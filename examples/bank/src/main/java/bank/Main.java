@@ -7,9 +7,11 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.http.OperatorHttp;
+import io.ringfence.outbox.EntityOutbox;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** One node of the bank. Its settings are in {@code application.conf}. */
 public final class Main {
@@ -18,17 +20,30 @@ public final class Main {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Config settings = ConfigFactory.load().getConfig("bank");
 
-        var accounts =
-                Group.of("accounts", new Accounts())
+        var bank =
+                Group.of("bank", new Account(), new Transfer())
                         .withPartitions(8)
-                        .withVoters("r1", "r2", "r3", "r4");
+                        .withVoters(settings.getString("voters").split(",", -1));
+        var approvals =
+                EntityOutbox.each(
+                        "approvals",
+                        Transfer.Held.class,
+                        (id, next) -> {
+                            // A real bank would send this to the payer's phone.
+                            System.out.println("Approve " + id + " by " + next.event().until());
+                            return Optional.empty();
+                        });
         var host =
-                ReplicaSetup.of(accounts, Path.of(settings.getString("directory")))
+                ReplicaSetup.of(bank, Path.of(settings.getString("directory")))
+                        .withOutbox(bank, approvals)
                         .withMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
                         .start();
 
         var operators = OperatorHttp.start(host, "127.0.0.1", settings.getInt("operator-port"));
-        new Web(host.partitioned(accounts), URI.create(operators.urlAt("127.0.0.1")))
+        new Web(
+                        host.entities(Account.class),
+                        host.entities(Transfer.class),
+                        URI.create(operators.urlAt("127.0.0.1")))
                 .listen(settings.getInt("port"));
     }
 }

@@ -2,13 +2,11 @@ package bank;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import bank.Accounts.Command;
-import bank.Accounts.Sum;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ringfence.api.NotDone;
 import io.ringfence.api.Outcome;
-import io.ringfence.api.PartitionedClient;
+import io.ringfence.entity.EntityClient;
 import io.ringfence.protocol.Rejection;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,21 +15,29 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 
 /**
  * The page and its requests.
  *
  * @param operators this node's server for operators, which has the grid of partitions
  */
-record Web(PartitionedClient<Command, Sum> accounts, URI operators) {
+record Web(
+        EntityClient<Account.State, Account.Command, Boolean> accounts,
+        EntityClient<Transfer.State, Transfer.Command, Transfer.Status> transfers,
+        URI operators) {
     private static final Duration WITHIN = Duration.ofSeconds(10);
+    private static final Duration RESULT_WITHIN = Duration.ofMinutes(1);
 
     void listen(int port) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
-        server.setExecutor(Executors.newFixedThreadPool(16));
+        // Transfers that wait must not take the thread that their approval needs.
+        server.setExecutor(Executors.newCachedThreadPool());
         server.createContext("/", this::respond);
         server.start();
     }
@@ -39,7 +45,6 @@ record Web(PartitionedClient<Command, Sum> accounts, URI operators) {
     private void respond(HttpExchange exchange) throws IOException {
         try {
             Map<String, String> form = form(exchange);
-            String account = form.getOrDefault("account", "");
             switch (exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath()) {
                 case "GET /" ->
                         send(exchange, "text/html", Web.class.getResourceAsStream("/index.html"));
@@ -48,17 +53,11 @@ record Web(PartitionedClient<Command, Sum> accounts, URI operators) {
                                 exchange,
                                 "application/json",
                                 operators.resolve("/v1/partitions").toURL().openStream());
-                case "GET /total" -> send(exchange, total());
-                case "POST /balance" ->
-                        send(exchange, done(accounts.query(new Accounts.Balance(account), WITHIN)));
-                case "POST /open" -> submit(exchange, new Accounts.Open(account));
-                case "POST /transfer" ->
-                        submit(
-                                exchange,
-                                new Accounts.Transfer(
-                                        account,
-                                        form.getOrDefault("to", ""),
-                                        Long.parseLong(form.getOrDefault("cents", ""))));
+                case "GET /total" -> sendSum(exchange, demoAccounts());
+                case "POST /balance" -> balance(exchange, name(form, "account"));
+                case "POST /open" -> open(exchange, name(form, "account"));
+                case "POST /transfer" -> transfer(exchange, order(form));
+                case "POST /approve" -> approve(exchange, name(form, "id"));
                 default -> send(exchange, 404, "text/plain", "there is no such page");
             }
         } catch (NotDone e) {
@@ -68,19 +67,62 @@ record Web(PartitionedClient<Command, Sum> accounts, URI operators) {
         }
     }
 
-    /** The partitions respond at different moments, so the sum is exact only at rest. */
-    private Sum total() {
-        return accounts.queryAll(new Accounts.Total(), WITHIN).toCompletableFuture().join().stream()
-                .map(Outcome::orElseThrow)
-                .reduce(Sum.ZERO, Sum::plus);
+    /** Responds with the final result, which a retry with the same id gets too, from any node. */
+    private void transfer(HttpExchange exchange, Transfer.Start order) throws IOException {
+        var result = done(transfers.submitAndAwait(order, RESULT_WITHIN, Transfer.State::finished));
+        if (result.status() == Transfer.Status.DONE) send(exchange, 200, "text/plain", "done");
+        else send(exchange, 409, "text/plain", result.failure());
     }
 
-    private void submit(HttpExchange exchange, Command command) throws IOException {
-        done(accounts.submit(command, WITHIN));
+    private void approve(HttpExchange exchange, String id) throws IOException {
+        var status = done(transfers.submit(new Transfer.Approve(id), WITHIN));
+        switch (status) {
+            case CREDITING, DONE -> send(exchange, 200, "text/plain", "done");
+            default -> send(exchange, 409, "text/plain", "the transfer is not held, but " + status);
+        }
+    }
+
+    private void open(HttpExchange exchange, String name) throws IOException {
+        done(accounts.submit(new Account.Open(name), WITHIN));
         send(exchange, 200, "text/plain", "done");
     }
 
-    private static Sum done(CompletionStage<Outcome<Sum>> request) {
+    private void balance(HttpExchange exchange, String name) throws IOException {
+        var account = done(accounts.state(name, WITHIN));
+        if (account.open()) sendSum(exchange, List.of(account));
+        else send(exchange, 409, "text/plain", "there is no such account");
+    }
+
+    /**
+     * The accounts a1 to a100. They are read at different moments, so their sum is exact only at
+     * rest.
+     */
+    private List<Account.State> demoAccounts() {
+        var reads =
+                IntStream.rangeClosed(1, 100)
+                        .mapToObj(n -> accounts.state("a" + n, WITHIN))
+                        .toList();
+        return reads.stream().map(Web::done).filter(Account.State::open).toList();
+    }
+
+    private static Transfer.Start order(Map<String, String> form) {
+        int seconds = Integer.parseInt(form.getOrDefault("seconds", "20"));
+        if (seconds < 1) throw new IllegalArgumentException("seconds must be positive");
+        return new Transfer.Start(
+                form.containsKey("id") ? name(form, "id") : UUID.randomUUID().toString(),
+                name(form, "account"),
+                name(form, "to"),
+                Long.parseLong(form.getOrDefault("cents", "")),
+                Duration.ofSeconds(seconds));
+    }
+
+    private static String name(Map<String, String> form, String field) {
+        String name = form.getOrDefault(field, "");
+        if (name.matches("[\\p{L}\\p{N} .'-]{1,40}")) return name;
+        throw new IllegalArgumentException(field + " must be 1 to 40 letters or digits");
+    }
+
+    private static <T> T done(CompletionStage<Outcome<T>> request) {
         return request.toCompletableFuture().join().orElseThrow();
     }
 
@@ -99,13 +141,17 @@ record Web(PartitionedClient<Command, Sum> accounts, URI operators) {
         return form;
     }
 
-    private static void send(HttpExchange exchange, Sum sum) throws IOException {
+    private static void sendSum(HttpExchange exchange, List<Account.State> all) throws IOException {
         String json = "{\"accounts\":%s,\"cents\":%s,\"sent\":%s,\"received\":%s}";
         send(
                 exchange,
                 200,
                 "application/json",
-                json.formatted(sum.accounts(), sum.cents(), sum.sent(), sum.received()));
+                json.formatted(
+                        all.size(),
+                        all.stream().mapToLong(Account.State::cents).sum(),
+                        all.stream().mapToLong(Account.State::debits).sum(),
+                        all.stream().mapToLong(Account.State::credits).sum()));
     }
 
     private static void send(HttpExchange exchange, String type, InputStream body)

@@ -237,9 +237,8 @@ class DocumentedCodeTest {
     void theCodeForPartitionsIsThatOfTheBank() {
         String bank =
                 Stream.of(
-                                "main/java/bank/Accounts",
-                                "main/java/bank/Main",
-                                "test/java/bank/AccountsTest")
+                                "test/java/bank/partitioned/Accounts",
+                                "test/java/bank/partitioned/AccountsTest")
                         .map(name -> Pages.text("examples/bank/src/" + name + ".java"))
                         .collect(Collectors.joining());
         assertThat(blocks(PARTITIONS, "java"))

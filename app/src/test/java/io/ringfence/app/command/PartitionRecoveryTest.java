@@ -133,8 +133,7 @@ class PartitionRecoveryTest {
     /** Replaces the names of the manual's example, and its paths in the working directory. */
     private Stream<String> inThisGroup(String word) {
         return switch (word) {
-            case "accounts" ->
-                    Stream.of("ledger", "--findings", root.resolve("findings").toString());
+            case "bank" -> Stream.of("ledger", "--findings", root.resolve("findings").toString());
             case "r3,r4" -> Stream.of(String.join(",", lost));
             case "r1" -> Stream.of(behind);
             case "r2" -> Stream.of(current);

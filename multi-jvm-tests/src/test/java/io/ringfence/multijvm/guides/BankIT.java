@@ -1,103 +1,205 @@
 package io.ringfence.multijvm.guides;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.ringfence.multijvm.guides.BankProcesses.WITHIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.Await;
-import io.ringfence.multijvm.harness.ClientAccess;
-import io.ringfence.multijvm.harness.NodeProcess;
-import io.ringfence.multijvm.harness.Ports;
-import io.ringfence.multijvm.harness.SharedClasses;
-import io.ringfence.multijvm.harness.Terminal;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.hc.client5.http.classic.methods.HttpGet;
-import org.apache.hc.client5.http.classic.methods.HttpPost;
-import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
-import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The demo of {@code examples/bank}, with four nodes. */
+/** The entities of {@code examples/bank}, on the four nodes of its demo. */
 class BankIT {
-    private static final Path EXAMPLE =
-            Path.of("..", "examples", "bank", "src", "main").toAbsolutePath();
-    private static final Duration WITHIN = Duration.ofMinutes(4);
-    private static final int TRANSFERS = 20;
-    private static final String TOTAL =
-            "{\"accounts\":100,\"cents\":10000000,\"sent\":%1$d,\"received\":%1$d}"
-                    .formatted(TRANSFERS);
+    private static final String DONE = "200 done";
+    private static final String EXPIRED = "409 the deadline has passed";
 
-    /** The bank uses four ports above each of this one, and 100 and 200 more. */
-    private final int base = Ports.freeInARow(205);
+    private static final List<Order> SMALL = orders(1, 16, 7);
+    private static final List<Order> OVER_THE_KILL = orders(17, 24, 60_000);
+    private static final List<Order> OVER_THE_DRAIN = orders(25, 32, 60_000);
+    private static final Order OVER_THE_RESTORE = new Order(33, 60_000, 3_600);
+    private static final Order EXPIRES_AFTER_THE_KILL = new Order(34, 60_000, 5);
+    private static final Order EXPIRES_AFTER_THE_BACKUP = new Order(35, 60_000, 15);
 
-    private final String[] archive = SharedClasses.options().toArray(String[]::new);
+    private final ExecutorService clients = Executors.newCachedThreadPool();
 
-    @TempDir Path root;
-    private Terminal bank;
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path root;
+
+    private BankProcesses bank;
+
+    /** The only transfer of the accounts {@code n} and {@code n + 50}. */
+    private record Order(int n, long cents, int seconds) {
+        String form() {
+            return "id=t%d&account=a%d&to=a%d&cents=%d&seconds=%d"
+                    .formatted(n, n, n + 50, cents, seconds);
+        }
+    }
+
+    private static List<Order> orders(int first, int last, long cents) {
+        return IntStream.rangeClosed(first, last)
+                .mapToObj(n -> new Order(n, cents, 3_600))
+                .toList();
+    }
 
     @AfterEach
     void stop() {
-        if (bank != null) bank.end();
+        clients.shutdownNow();
+        if (bank != null) bank.close();
     }
 
     @Test
-    void theTotalIsExactAfterTransfers() throws IOException {
-        start(compile());
+    void waitingTransfersSurviveAKillADrainAndARestore() throws IOException {
+        bank = new BankProcesses(root);
+        bank.startDemo();
 
-        for (int n = 1; n <= TRANSFERS; n++) {
-            HttpPost request = new HttpPost(url("/transfer"));
-            request.setEntity(
-                    new StringEntity("account=a%d&to=a%d&cents=%d".formatted(n, 5 * n, n)));
-            assertThat(send(request)).isEqualTo("done");
-        }
+        killUnderTransfers();
+        drainUnderTransfers();
+        restoreWithWaitingTimers();
 
-        Await.until("the total is exact", WITHIN, () -> total().equals(TOTAL), this::total);
+        Stream.of(SMALL, OVER_THE_KILL, OVER_THE_DRAIN)
+                .flatMap(List::stream)
+                .forEach(this::assertPaidOnce);
+        assertRefunded(EXPIRES_AFTER_THE_KILL);
+        assertThat(transfer(1, new Order(1, 8, 3_600)))
+                .startsWith("409")
+                .contains("another transfer has this id");
+        assertTotalAfter(35);
     }
 
-    private static Path compile() throws IOException {
-        try (Stream<Path> files = Files.walk(EXAMPLE.resolve("java"))) {
-            return Application.compile(
-                    "bank", NodeProcess.jar(), files.filter(Files::isRegularFile).toList());
-        }
+    private void killUnderTransfers() throws IOException {
+        var held = hold(OVER_THE_KILL);
+        var expiring = hold(List.of(EXPIRES_AFTER_THE_KILL));
+        var running = start(SMALL);
+        assertThat(running.get(0).join()).isEqualTo(DONE);
+        assertThat(held).noneMatch(CompletableFuture::isDone);
+
+        bank.kill(2);
+
+        OVER_THE_KILL.forEach(this::approve);
+        assertResults(held, DONE);
+        assertResults(running, DONE);
+        assertResults(expiring, EXPIRED);
+        assertTotalAfter(25);
+        assertThat(entityFiles("data/r2")).isNotEmpty();
     }
 
-    private void start(Path classes) {
-        // Ringfence comes first, so that its class data sharing archive matches.
-        String line =
-                "java -Dbank.base-port=%d -cp '%s:%s:%s' bank.demo.Demo data"
-                        .formatted(base, NodeProcess.jar(), classes, EXAMPLE.resolve("resources"));
-        bank = Terminal.run(line, root, "bank", archive);
+    private void drainUnderTransfers() throws IOException {
+        var held = hold(OVER_THE_DRAIN);
+
+        bank.operate("drain", "r4");
+
+        assertThat(held).noneMatch(CompletableFuture::isDone);
+        OVER_THE_DRAIN.forEach(this::approve);
+        assertResults(held, DONE);
+        assertTotalAfter(33);
+        assertThat(logs()).contains("Approve t17 by ");
+    }
+
+    private void restoreWithWaitingTimers() throws IOException {
+        hold(List.of(OVER_THE_RESTORE, EXPIRES_AFTER_THE_BACKUP));
+        Path backup = root.resolve("saved");
+
+        bank.operate("backup", backup.toString());
+        clients.shutdownNow();
+        bank.restore(backup);
+
+        // No request has reached this transfer since the restore.
+        await(() -> balance(EXPIRES_AFTER_THE_BACKUP.n()), sum(1, 100_000, 1, 1));
+        assertRefunded(EXPIRES_AFTER_THE_BACKUP);
+        awaitDeadline(OVER_THE_RESTORE);
+        approve(OVER_THE_RESTORE);
+        assertPaidOnce(OVER_THE_RESTORE);
+        assertThat(entityFiles("n1")).isNotEmpty();
+    }
+
+    /** The requests go to all four nodes. */
+    private List<CompletableFuture<String>> start(List<Order> orders) {
+        return orders.stream()
+                .map(o -> CompletableFuture.supplyAsync(() -> transfer(1 + o.n() % 4, o), clients))
+                .toList();
+    }
+
+    /** Starts the transfers, and waits until each has a timer. */
+    private List<CompletableFuture<String>> hold(List<Order> orders) {
+        var results = start(orders);
+        orders.forEach(order -> await(() -> timers(order), "transfer/t" + order.n()));
+        return results;
+    }
+
+    private void awaitDeadline(Order order) {
+        await(() -> timers(order), "deadline");
+    }
+
+    private String timers(Order order) {
+        return bank.getAsOperator("/v1/inspect/timers?search=transfer/t" + order.n());
+    }
+
+    private String transfer(int node, Order order) {
+        return bank.post(node, "/transfer", order.form());
+    }
+
+    private void approve(Order order) {
+        assertThat(bank.post(1, "/approve", order.form())).isEqualTo(DONE);
+    }
+
+    private String balance(int account) {
+        return bank.post(1, "/balance", "account=a" + account);
+    }
+
+    private void assertPaidOnce(Order order) {
+        assertThat(transfer(1, order)).isEqualTo(DONE);
+        assertThat(balance(order.n())).isEqualTo(sum(1, 100_000 - order.cents(), 1, 0));
+        assertThat(balance(order.n() + 50)).isEqualTo(sum(1, 100_000 + order.cents(), 0, 1));
+    }
+
+    private void assertRefunded(Order order) {
+        assertThat(transfer(1, order)).isEqualTo(EXPIRED);
+        assertThat(balance(order.n())).isEqualTo(sum(1, 100_000, 1, 1));
+    }
+
+    /** A result is final, so the total is exact without waiting. */
+    private void assertTotalAfter(int transfers) {
+        assertThat(bank.get("/total")).isEqualTo(sum(100, 10_000_000, transfers, transfers));
+    }
+
+    private static void assertResults(List<CompletableFuture<String>> results, String expected) {
+        assertThat(results).map(CompletableFuture::join).containsOnly(expected);
+    }
+
+    private static void await(Supplier<String> response, String part) {
         Await.until(
-                "the bank is ready",
+                "the response contains " + part,
                 WITHIN,
-                () -> bank.output().contains("Ready.") || !bank.isAlive(),
-                bank::output);
-        assertThat(bank.output()).contains("Ready.");
+                () -> response.get().contains(part),
+                response);
     }
 
-    private String total() {
-        return send(new HttpGet(url("/total")));
+    private static String sum(int accounts, long cents, int debits, int credits) {
+        return "200 {\"accounts\":%d,\"cents\":%d,\"sent\":%d,\"received\":%d}"
+                .formatted(accounts, cents, debits, credits);
     }
 
-    private static String send(HttpUriRequestBase request) {
-        try {
-            return new String(
-                    ClientAccess.of(List.of()).http().send(request, WITHIN).body(), UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private String logs() throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (int n = 1; n <= 4; n++)
+            all.append(Files.readString(root.resolve("data/r" + n + ".log")));
+        return all.toString();
+    }
+
+    private List<Path> entityFiles(String node) throws IOException {
+        try (Stream<Path> files = Files.walk(root.resolve(node).resolve("entities"))) {
+            return files.filter(Files::isRegularFile).toList();
         }
-    }
-
-    private URI url(String path) {
-        return URI.create("http://127.0.0.1:" + (base + 1) + path);
     }
 }

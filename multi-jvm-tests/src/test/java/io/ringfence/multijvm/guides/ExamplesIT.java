@@ -14,7 +14,7 @@ class ExamplesIT {
 
     @Test
     void theBankBuildsAndItsTestsPass() throws IOException {
-        assertPasses("bank", 3);
+        assertPasses("bank", 13);
     }
 
     /** Other tests compile and run its service for each change. */

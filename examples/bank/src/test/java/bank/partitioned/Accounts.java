@@ -1,4 +1,4 @@
-package bank;
+package bank.partitioned;
 
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;

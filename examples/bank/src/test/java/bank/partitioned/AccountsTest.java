@@ -1,14 +1,15 @@
-package bank;
+package bank.partitioned;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import bank.Accounts.Balance;
-import bank.Accounts.Book;
-import bank.Accounts.Command;
-import bank.Accounts.Credit;
-import bank.Accounts.Open;
-import bank.Accounts.Sum;
-import bank.Accounts.Transfer;
+import bank.partitioned.Accounts.Balance;
+import bank.partitioned.Accounts.Book;
+import bank.partitioned.Accounts.Command;
+import bank.partitioned.Accounts.Credit;
+import bank.partitioned.Accounts.Open;
+import bank.partitioned.Accounts.Sum;
+import bank.partitioned.Accounts.Transfer;
+import io.ringfence.Group;
 import io.ringfence.testkit.MachineCheck;
 import io.ringfence.testkit.MachineRun;
 import io.ringfence.testkit.PartitionedRun;
@@ -49,6 +50,16 @@ class AccountsTest {
                 .invariant(AccountsTest::isExact)
                 .seeds(2)
                 .run();
+    }
+
+    @Test
+    void theAccountsMakeAGroupWithPartitions() {
+        var accounts =
+                Group.of("accounts", new Accounts())
+                        .withPartitions(8)
+                        .withVoters("r1", "r2", "r3", "r4");
+
+        assertEquals(8, accounts.partitions());
     }
 
     private static boolean isExact(List<Book> books) {
