@@ -121,6 +121,17 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
         url = operatorUrl;
     }
 
+    /**
+     * The names of the kinds of entity; empty for any other state machine.
+     *
+     * @hidden
+     */
+    public List<String> kindNames() {
+        return EntityMachine.in(group.machine())
+                .map(machine -> List.copyOf(machine.kindTypes().keySet()))
+                .orElse(List.of());
+    }
+
     /** The number of partitions. */
     public int count() {
         return group.partitions();

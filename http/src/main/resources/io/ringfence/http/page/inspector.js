@@ -23,7 +23,11 @@ const waiting = name => ({ title: "Outbox " + name, route: "outboxes/" + name,
 const dead = name => ({ title: "Dead letters of " + name, outbox: name,
   route: "outboxes/" + name + "/dead-letters", unit: LETTERS,
   columns: ["Id", "Given up", "Event", "Last error", "Actions"], row: e => letterRow(name, e) });
+const keys = (kind, prefix) => ({ ...STATE, title: "Keys", route: "entities", query: { kind, prefix } });
+const entity = (kind, key) => ({ ...ENTRIES, title: "Entity", route: "entity", query: { kind, key } });
 
+/** The kinds of a group of entities. */
+let kinds = [];
 /** The name of the group if it has partitions; otherwise null. */
 let group = null;
 let views = [];
@@ -64,7 +68,7 @@ function entryRow(e) {
   return row([header(e.id), time(e.time),
     el("td", { class: e.commandType ? null : "quiet" }, what),
     cell(...(e.events ?? [e.command ?? e.content])), reply],
-  [...messages(e), ...notes(e, ["timer", "scheduled", "cancelled", "published",
+  [...messages(e), ...notes(e, ["deleted", "timer", "scheduled", "cancelled", "published",
     ...(e.received ? [] : ["acknowledged"]), "metadata"])]);
 }
 
@@ -74,30 +78,63 @@ function messages({ received, sent = [] }) {
   const line = (...parts) => el("small", { class: "message" }, ...parts);
   const from = received ? [line("← received from " + nameOf(received.from)
     + ", entry " + received.id.replace(/\.\d+$/, ""))] : [];
-  return [...from, ...sent.map(({ to, command }) =>
-    line(to === undefined ? "parked " : "→ sent to " + nameOf(to) + " ", json(command)))];
+  return [...from, ...sent.map(({ to, entity: id, command }) => to === undefined
+    ? line("parked ", json(command))
+    : line("→ sent to ", id ? entityLink(id) : nameOf(to), " ", json(command)))];
+}
+
+/** An id is KIND/KEY, and only the key may contain a slash. */
+function entityLink(id) {
+  if (!kinds.length) return el("bdi", {}, id);
+  const slash = id.indexOf("/");
+  return button(id, () => choose(entity(id.slice(0, slash), id.slice(slash + 1))), { class: "link" });
+}
+
+/** What the first page of an entity has beside its entries. */
+function showEntity(e) {
+  const none = () => el("td");
+  const state = e.exists ? button("State", () => choose(STATE, e.path), { class: "link" }) : "Empty state";
+  const timer = t => row([header("Timer"), time(t.time), el("td", {}, t.key)],
+    t.failures ? notes(t, ["failures"]) : []);
+  const message = m => row([header(m.givenUp ? "Parked message" : "Waiting message"), time(m.time),
+    el("td", {}, json(m.event), el("small", {}, "to ", entityLink(m.entity ?? e.entity)))],
+  m.givenUp ? [el("span", {}, el("span", { class: "bad" }, m.error), " ", ...letterChanges(m.outbox, m))] : []);
+  const rest = (more, what) => more ? [row([header("…"), none(), el("td", {}, "more " + what)])] : [];
+  byId("entity-title").replaceChildren(el("bdi", {}, e.entity),
+    (e.exists ? " in " : " does not exist in ") + nameOf(e.partition));
+  table("entity-parts", ["Part", "Time", "Value"], [{ rows: [row([header(state), none(), cell(e.state)]),
+    ...e.timers.map(timer), ...rest(e.moreTimers, "timers"),
+    ...e.messages.map(message), ...rest(e.moreMessages, "messages")] }]);
+  show("entity", true);
 }
 
 /** Each row of a group with partitions starts with its partition. */
 function rowOf(item) {
   const { cells, notes: lines } = view.row(item);
   const partition = el("th", { scope: "row", class: "nowrap" }, nameOf(item.partition));
-  return row(group === null ? cells : [partition, ...cells], lines);
+  const named = item.entity && view.row !== stateRow && view.route !== "entity";
+  return row(group === null ? cells : [partition, ...cells],
+    named ? [el("small", {}, "entity ", entityLink(item.entity)), ...lines] : lines);
 }
 
 function stateRow(item) {
+  if (item.entity && kinds.length) return row([header(entityLink(item.entity)), cell(item.value)]);
   const open = () => choose(STATE, item.path);
-  return row([header(item.path ? button(item.key, open, { class: "link" }) : item.key ?? "value"),
+  return row([header(item.path ? button(item.entity ?? item.key, open, { class: "link" }) : item.key ?? "value"),
     cell(item.value)]);
 }
 
-function letterRow(outbox, e) {
+function letterChanges(outbox, e) {
   const which = "event=" + encodeURIComponent(e.id)
     + (group === null ? "" : "&partition=" + e.partition);
   const what = "dead letter " + e.id + (group === null ? "" : " of " + nameOf(e.partition));
+  return changes(outbox, which, what, "");
+}
+
+function letterRow(outbox, e) {
   return row([header(e.id), time(e.givenUp), cell(e.event),
     el("td", { class: "bad" }, e.error, el("small", {}, many(e.attempts, "attempt", "attempts"))),
-    el("td", { class: "nowrap" }, ...changes(outbox, which, what, ""))],
+    el("td", { class: "nowrap" }, ...letterChanges(outbox, e))],
   notes(e, ["metadata"]));
 }
 
@@ -137,6 +174,7 @@ function search(said = "") {
   total = undefined;
   unanswered = new Map();
   byId("items").replaceChildren();
+  show("entity", false);
   return more(byId("search-text").value, null, said);
 }
 
@@ -149,11 +187,12 @@ async function more(text, from, said = "") {
   try {
     let page = { next: from };
     for (let i = 0; i === 0 || (i < PAGES_MAX && page.next !== null && rows.length < wanted); i++) {
-      const query = new URLSearchParams({ search: text, path, limit: wanted - rows.length });
+      const query = new URLSearchParams({ ...view.query, search: text, path, limit: wanted - rows.length });
       if (page.next !== null) query.set("from", page.next);
       page = await request("v1/inspect/" + view.route + "?" + query);
       if (own !== searches) return;
-      rows.push(...page.items.map(rowOf));
+      if (page.messages) showEntity(page);
+      rows.push(...page.items.map(item => rowOf({ partition: page.partition, ...item })));
       total = page.total ?? total;
       unanswered = new Map([...(page.unanswered ?? []).map(p => [p.name, p.reason]), ...unanswered]);
     }
@@ -168,7 +207,8 @@ function showPage(page, text, said) {
   const columns = group === null ? view.columns : ["Partition", ...view.columns];
   if (rows.length) table("items", columns, [{ rows }]);
   const all = total === undefined ? "" : " of " + many(total, ...view.unit);
-  setText("inspected", said + (text.trim() ? "Found " : "Showing ") + count(rows.length) + all
+  const shown = page.entity ? many(rows.length, "recent entry", "recent entries") : count(rows.length);
+  setText("inspected", said + (text.trim() ? "Found " : "Showing ") + shown + all
     + (page.at ? ", after entry " + page.at : "") + "."
     + byText(unanswered).map(text => " The result lacks " + text).join(""));
   if (unanswered.size) byId("inspected").className = "bad";
@@ -192,10 +232,19 @@ function showViews() {
     { "aria-pressed": String(each.title === view?.title) })));
 }
 
+function showKinds(next) {
+  if (next.join() === kinds.join()) return;
+  kinds = next;
+  show("find-entity", kinds.length > 0);
+  byId("entity-kind").replaceChildren(...kinds.map(kind => el("option", {}, kind)));
+  byId("key-text").placeholder = kinds.length ? "kind/key" : "Key";
+}
+
 /** The buttons are replaced only when the outboxes change, so that they keep the focus. */
 export function showInspector(status) {
   show("inspector", Boolean(status.inspector));
   group = status.partitioned ? status.group : null;
+  showKinds(status.kinds ?? []);
   // There is an outbox for the messages to each partition.
   const names = (status.outboxes ?? []).filter(o => group === null || !isMessages(o) || o.problem)
     .map(o => o.name);
@@ -205,6 +254,13 @@ export function showInspector(status) {
   views = next;
   showViews();
 }
+
+const find = viewOf => choose(viewOf(byId("entity-kind").value, byId("entity-key").value));
+byId("list-keys").addEventListener("click", () => find(keys));
+byId("find-entity").addEventListener("submit", event => {
+  event.preventDefault();
+  find(byId("entity-key").value ? entity : keys);
+});
 
 byId("search").addEventListener("submit", event => {
   event.preventDefault();

@@ -10,6 +10,8 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.values.ValueText;
+import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;
@@ -29,11 +31,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Shows entries and the events of outboxes, with the state machine's values decoded. */
-record EntryJson(StateMachine<?, ?, ?> machine) {
+record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
     private static final int RECEIPT_BYTES_MAX = 64;
+
+    EntryJson(StateMachine<?, ?, ?> machine) {
+        this(machine, EntityMachine.in(machine).map(EntityJson::new));
+    }
 
     /** {@code format} is the active data format. */
     Page.Item of(Entry entry, int format) {
@@ -58,9 +66,11 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
             encoded = List.of(c.payload());
         } else if (entry.content() instanceof Content.Decided c && !isReceipt(c)) {
             json.put("kind", kind(c.effects()));
+            entities.ifPresent(all -> all.addOwner(json, c));
             if (!c.commandType().isEmpty()) json.put("commandType", c.commandType());
             if (c.reply().size() > 0 && !isMessage(c.effects())) {
-                json.set("reply", new ValueJson().decoded(c.reply(), codec::decodeReply));
+                json.set(
+                        "reply", new ValueJson().decoded(c.reply(), unwrapped(codec::decodeReply)));
             }
             c.refusal().ifPresent(why -> json.put("rejection", why));
             addEvents(json.putArray("events"), c.events(), format, values);
@@ -72,6 +82,7 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                 if (Envelope.isToPartition(each.outbox())) {
                     sent.put("to", Envelope.receiverOf(each.outbox()));
                 }
+                addEntity(sent, each.outbox(), each.command());
                 sent.set("command", values.decoded(each.command(), codec::decodeCommand));
                 each.failure().ifPresent(cause -> json.put("rejection", cause.error()));
             }
@@ -111,7 +122,8 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
         return effects.fired().isPresent() ? "timer" : "decision";
     }
 
-    private void addEvents(ArrayNode json, List<Payload> events, int format, ValueJson values) {
+    private void addEvents(ArrayNode json, List<Payload> stored, int format, ValueJson values) {
+        List<Payload> events = entities.map(all -> all.usersEvents(stored)).orElse(stored);
         for (Payload each : events) {
             if (values.isFull()) {
                 json.add("… " + (events.size() - json.size()) + " more");
@@ -123,8 +135,20 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
 
     private JsonNode event(Payload event, int format, ValueJson values) {
         return machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced
-                ? values.decoded(event, sourced.in(format).events()::decode)
+                ? values.decoded(event, unwrapped(sourced.in(format).events()::decode))
                 : values.of(event);
+    }
+
+    private Function<byte[], Object> unwrapped(Function<byte[], Object> decode) {
+        return entities.isEmpty() ? decode : decode.andThen(entities.get()::unwrapped);
+    }
+
+    private void addEntity(ObjectNode json, String outbox, Payload stored) {
+        entities.flatMap(all -> all.idOf(outbox, stored)).ifPresent(id -> json.put("entity", id));
+    }
+
+    private String timerName(String key) {
+        return entities.isEmpty() ? key : EntityIds.nameOf(key);
     }
 
     private static void addSender(ObjectNode json, Acknowledgement position) {
@@ -136,15 +160,20 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                                         .put("id", position.upTo().toString()));
     }
 
-    private static void addEffects(ObjectNode json, EntryEffects effects) {
+    private void addEffects(ObjectNode json, EntryEffects effects) {
         ValueJson values = new ValueJson();
-        effects.fired().ifPresent(key -> json.put("timer", key));
+        effects.fired().ifPresent(key -> json.put("timer", timerName(key)));
         if (!effects.scheduled().isEmpty()) {
             Map<String, String> times = new LinkedHashMap<>();
-            effects.scheduled().forEach(timer -> times.put(timer.key(), time(timer.atMillis())));
+            effects.scheduled()
+                    .forEach(timer -> times.put(timerName(timer.key()), time(timer.atMillis())));
             json.set("scheduled", values.of(times));
         }
-        if (!effects.cancelled().isEmpty()) json.set("cancelled", values.of(effects.cancelled()));
+        if (!effects.cancelled().isEmpty()) {
+            json.set(
+                    "cancelled",
+                    values.of(effects.cancelled().stream().map(this::timerName).toList()));
+        }
         if (!effects.outboxes().isEmpty()) json.set("published", values.of(effects.outboxes()));
         effects.acknowledged()
                 .ifPresent(
@@ -173,6 +202,7 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
                         .put("id", event.id().toString())
                         .put("time", time(event.firstStampMillis()))
                         .put("key", event.firstId() + (origin.isEmpty() ? "" : "-" + origin));
+        addEntity(json, outbox, event.event());
         json.set(
                 "event",
                 Envelope.holdsCommands(outbox)
@@ -191,10 +221,11 @@ record EntryJson(StateMachine<?, ?, ?> machine) {
         return new Page.Item(item.json(), item.encoded(), letter.stampMillis());
     }
 
-    static Page.Item of(ScheduledTimer timer) {
+    Page.Item of(ScheduledTimer timer) {
+        ObjectNode json = JSON.objectNode();
+        if (entities.isPresent()) json.put("entity", EntityIds.ownerOf(timer.key()));
         return new Page.Item(
-                JSON.objectNode()
-                        .put("key", timer.key())
+                json.put("key", timerName(timer.key()))
                         .put("time", time(timer.atMillis()))
                         .put("failures", timer.failures()),
                 List.of(),

@@ -63,8 +63,9 @@ public final class Inspector {
     }
 
     /**
-     * Fails with {@link Listing.Missing}, or with {@link IllegalStateException} while the replica
-     * recovers.
+     * Fails with {@link Listing.Missing}, with {@link
+     * io.ringfence.protocol.effects.StateUnavailable}, or with {@link IllegalStateException} while
+     * the replica recovers.
      *
      * @throws RejectedExecutionException if too many inspections are waiting
      */
@@ -84,7 +85,23 @@ public final class Inspector {
             case TIMERS -> timers(page);
             case OUTBOX -> outbox(known(listing), page);
             case DEAD_LETTERS -> deadLetters(known(listing), page);
+            case ENTITIES -> entities().keys(listing, page);
+            case ENTITY -> entities().entity(listing.name(), page);
+            case MESSAGES -> entities().messages(listing.name(), page);
         };
+    }
+
+    public boolean hasEntities() {
+        return json.entities().isPresent();
+    }
+
+    private EntityPages entities() {
+        return entities(shared.published().state().orElseThrow(Inspector::recovering));
+    }
+
+    private EntityPages entities(PublishedState.AppliedState applied) {
+        Log log = shared.published().replica().orElseThrow(Inspector::recovering).state().log();
+        return new EntityPages(json, applied, pending(), log);
     }
 
     /** The applied entries that the log still holds, the newest first. {@code from} is an index. */
@@ -113,7 +130,10 @@ public final class Inspector {
         String path = listing.name();
         PublishedState.AppliedState applied =
                 shared.published().state().orElseThrow(Inspector::recovering);
-        Object value = at(applied.state(), listing);
+        Object value =
+                hasEntities()
+                        ? at(entities(applied).stateAt(listing), listing, 2)
+                        : at(applied.state(), listing, 0);
         Optional<Children> children = Children.of(value);
         ObjectNode result =
                 page.of(
@@ -129,17 +149,16 @@ public final class Inspector {
         String key = values.key(child.key());
         ObjectNode item = ValueJson.JSON.objectNode().put("key", key);
         if (Children.of(child.value()).isPresent()) {
-            item.put("path", parent + "/" + key.replace("~", "~0").replace("/", "~1"));
+            item.put("path", Listing.path(parent, key));
         }
         item.set("value", values.of(child.value()));
         return new Page.Item(item, List.of(), 0);
     }
 
-    private static Object at(Object state, Listing listing) {
+    private static Object at(Object state, Listing listing, int stepsTaken) {
         Object value = state;
-        String[] steps = listing.name().split("/", -1);
-        for (int i = 1; i < steps.length; i++) {
-            String key = steps[i].replace("~1", "/").replace("~0", "~");
+        List<String> steps = listing.steps();
+        for (String key : steps.subList(stepsTaken, steps.size())) {
             value =
                     Children.of(value)
                             .flatMap(
@@ -159,7 +178,7 @@ public final class Inspector {
     /** In the order in which they fire. */
     private ObjectNode timers(Page page) {
         Collection<ScheduledTimer> timers = pending().timers();
-        return page.of(timers.stream(), EntryJson::of).put("total", timers.size());
+        return page.of(timers.stream(), json::of).put("total", timers.size());
     }
 
     /** The events that wait in an outbox, the oldest first. */

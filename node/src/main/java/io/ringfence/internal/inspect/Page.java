@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 public record Page(String search, OptionalLong from, int limit, int partitions) {
     public static final int LIMIT_MAX = 500;
 
+    private static final int BESIDE_MAX = 100;
     private static final int SCANNED_MAX = 5_000;
     private static final long SCANNED_CHARS_MAX = 16 << 20;
     private static final int SHOWN_CHARS_MAX = 256 << 10;
@@ -46,6 +47,11 @@ public record Page(String search, OptionalLong from, int limit, int partitions) 
                     "limit is " + limit + ", but must be from 1 to " + LIMIT_MAX);
         }
         if (from.orElse(0) < 0) throw new IllegalArgumentException("from must not be negative");
+    }
+
+    /** The only page of a list that accompanies this one, such as the timers of an entity. */
+    public Page beside() {
+        return new Page("", OptionalLong.empty(), BESIDE_MAX, partitions);
     }
 
     /** A page of a list in which {@code from} is a position. */

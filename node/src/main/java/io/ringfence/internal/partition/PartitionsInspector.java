@@ -49,19 +49,23 @@ public record PartitionsInspector(
     public CompletionStage<ObjectNode> read(
             Listing listing, Page page, Optional<String> from, Duration within) {
         List<String> positions = from.map(this::positions).orElse(Collections.nCopies(count, ""));
-        ObjectNode request =
-                JSON.objectNode()
-                        .put("kind", listing.kind().name())
-                        .put("name", listing.name())
-                        .put("search", page.search())
-                        .put("limit", Math.max(READ_MIN, page.limit()))
-                        .put("partitions", count);
+        ObjectNode request = request(listing, page).put("limit", Math.max(READ_MIN, page.limit()));
         return PartitionRouter.all(count, p -> call(p, positions.get(p), request, within))
                 .thenApply(
                         answers -> {
                             ObjectNode merged = merge(listing, answers, page.limit());
                             return from.isPresent() ? merged : withTotal(merged, listing, answers);
                         });
+    }
+
+    ObjectNode request(Listing listing, Page page) {
+        return JSON.objectNode()
+                .put("kind", listing.kind().name())
+                .put("name", listing.name())
+                .put("start", listing.start())
+                .put("search", page.search())
+                .put("limit", page.limit())
+                .put("partitions", count);
     }
 
     private List<String> positions(String from) {
@@ -72,7 +76,7 @@ public record PartitionsInspector(
                 "from must be the next of an earlier page of the group " + group);
     }
 
-    private CompletionStage<Answer> call(int p, String from, ObjectNode request, Duration within) {
+    CompletionStage<Answer> call(int p, String from, ObjectNode request, Duration within) {
         if (from.equals(PageMerge.END) || only.orElse(p) != p) {
             return CompletableFuture.completedFuture(
                     new Answer(p, "", Optional.of(JSON.objectNode()), ""));
@@ -125,7 +129,8 @@ public record PartitionsInspector(
         Listing listing =
                 new Listing(
                         Listing.Kind.valueOf(request.path("kind").asText()),
-                        request.path("name").asText());
+                        request.path("name").asText(),
+                        request.path("start").asText());
         Page page =
                 new Page(
                         request.path("search").asText(),

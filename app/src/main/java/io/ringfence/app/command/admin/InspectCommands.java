@@ -1,6 +1,7 @@
 package io.ringfence.app.command.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
@@ -9,6 +10,7 @@ import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,7 +59,7 @@ public final class InspectCommands {
         @Override
         public Integer call() {
             if (limit < 1) throw new CommandFailure(Exit.USAGE, "--limit must be at least 1");
-            if (from != null && !from.matches("-?\\d+|[\\dxu.]+")) {
+            if (from != null && !from.matches("-?\\d+|[\\dxu.]+|k[\\w-]+")) {
                 throw new CommandFailure(
                         Exit.USAGE, "--from must be what a previous call has printed");
             }
@@ -67,6 +69,7 @@ public final class InspectCommands {
             do {
                 page = read(Math.min(limit - shown, PAGE_ITEMS_MAX));
                 if (page.has("value")) print(page.get("value"));
+                if (page.has("messages")) printEntity(page);
                 page.path("items").forEach(this::print);
                 shown += page.path("items").size();
                 for (JsonNode each : page.path("unanswered")) {
@@ -76,9 +79,15 @@ public final class InspectCommands {
                 from = page.path("next").asText(null);
             } while (from != null && shown < limit);
             if (from != null) console.err().println("for more, add --from " + from);
-            else if (shown == 0 && !page.has("value")) console.err().println("nothing was found");
+            else if (shown == 0 && !page.has("value") && !page.has("entity")) {
+                console.err().println("nothing was found");
+            }
             unanswered.forEach(this::printMissing);
             return unanswered.isEmpty() ? Exit.OK : Exit.REJECTED;
+        }
+
+        private void printEntity(JsonNode page) {
+            print(page.<ObjectNode>deepCopy().remove(List.of("items", "next", "unanswered")));
         }
 
         private void printMissing(String partition, String reason) {
@@ -123,6 +132,49 @@ public final class InspectCommands {
         @Override
         String route() {
             return "state?path=" + NodeCalls.escaped(path);
+        }
+    }
+
+    @Command(
+            name = "entities",
+            description =
+                    "Shows the entities of one kind with their states, in the order of their keys.")
+    public static final class Entities extends Listing {
+        @Parameters(index = "0", paramLabel = "KIND", description = "The name of the kind.")
+        private String kind;
+
+        @Parameters(
+                index = "1",
+                paramLabel = "PREFIX",
+                arity = "0..1",
+                defaultValue = "",
+                description = "Show only the keys that start with this text.")
+        private String prefix;
+
+        @Override
+        String route() {
+            return "entities?kind="
+                    + NodeCalls.escaped(kind)
+                    + "&prefix="
+                    + NodeCalls.escaped(prefix);
+        }
+    }
+
+    @Command(
+            name = "entity",
+            description =
+                    "Shows the state, the timers and the messages of one entity, and then its"
+                        + " entries, the newest first.")
+    public static final class Entity extends Listing {
+        @Parameters(index = "0", paramLabel = "KIND", description = "The name of the kind.")
+        private String kind;
+
+        @Parameters(index = "1", paramLabel = "KEY", description = "The key of the entity.")
+        private String key;
+
+        @Override
+        String route() {
+            return "entity?kind=" + NodeCalls.escaped(kind) + "&key=" + NodeCalls.escaped(key);
         }
     }
 

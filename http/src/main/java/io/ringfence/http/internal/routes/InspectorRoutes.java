@@ -2,6 +2,7 @@ package io.ringfence.http.internal.routes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.HostedPartitions;
+import io.ringfence.entity.internal.EntityIds;
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.OperatedGroup;
 import io.ringfence.http.internal.message.Json;
@@ -17,8 +18,13 @@ import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.internal.inspect.Listing;
 import io.ringfence.internal.inspect.Listing.Kind;
 import io.ringfence.internal.inspect.Page;
+import io.ringfence.internal.partition.EntitiesInspector;
 import io.ringfence.internal.partition.PartitionsInspector;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.StateUnavailable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -42,8 +48,12 @@ public final class InspectorRoutes {
     private final OperatedGroup<?, ?> group;
     private final Source source;
 
+    /** The kinds of entity; empty except at the address of a whole group of entities. */
+    private final List<String> kinds;
+
     InspectorRoutes(OperatedGroup<?, ?> group) {
         this.group = group;
+        this.kinds = List.of();
         this.source = InspectorRoutes::readOwn;
     }
 
@@ -54,25 +64,47 @@ public final class InspectorRoutes {
             OperatedGroup<?, ?> table,
             HostedPartitions<?, ?> hosted) {
         this.group = table;
+        this.kinds = hosted.kindNames();
         EachPartition each = new EachPartition(name, hosted);
         this.source =
                 (own, listing, request) ->
-                        new PartitionsInspector(
+                        readAll(
+                                new PartitionsInspector(
                                         name,
                                         hosted.count(),
                                         each.chosen(request),
-                                        each.current().calls())
-                                .read(
-                                        listing,
-                                        page(request, OptionalLong.empty()),
-                                        request.query("from"),
-                                        Requests.timeout(request, settings));
+                                        each.current().calls()),
+                                listing,
+                                request,
+                                Requests.timeout(request, settings));
+    }
+
+    private CompletionStage<ObjectNode> readAll(
+            PartitionsInspector all, Listing asked, Request request, Duration within) {
+        Optional<String> from = request.query("from");
+        Page first = page(request, OptionalLong.empty());
+        if (kinds.isEmpty()) return all.read(asked, first, from, within);
+        Listing listing = asked.ofEntities(from);
+        EntitiesInspector entities = new EntitiesInspector(all, within);
+        return switch (listing.kind()) {
+            case ENTITIES -> entities.keys(listing, first);
+            case ENTITY -> entities.entity(listing, page(request, listing));
+            case STATE -> entities.state(listing, page(request, listing));
+            default -> all.read(listing, first, from, within);
+        };
     }
 
     private static CompletionStage<ObjectNode> readOwn(
-            Inspector own, Listing listing, Request request) {
+            Inspector own, Listing asked, Request request) {
         if (request.query("partition").isPresent()) throw EachPartition.notPartitioned();
-        return own.read(listing, page(request, Requests.number(request, "from")));
+        Listing listing = own.hasEntities() ? asked.ofEntities(request.query("from")) : asked;
+        return own.read(listing, page(request, listing));
+    }
+
+    /** A page of one replica's list. A list of entities continues at an id, and not at a number. */
+    private static Page page(Request request, Listing listing) {
+        boolean numbered = listing.kind() != Kind.ENTITIES;
+        return page(request, numbered ? Requests.number(request, "from") : OptionalLong.empty());
     }
 
     private static Page page(Request request, OptionalLong from) {
@@ -84,6 +116,8 @@ public final class InspectorRoutes {
         on(routes, "entries", Kind.ENTRIES);
         on(routes, "state", Kind.STATE);
         on(routes, "timers", Kind.TIMERS);
+        on(routes, "entities", Kind.ENTITIES);
+        on(routes, "entity", Kind.ENTITY);
         on(routes, "outboxes/" + Routes.NAME, Kind.OUTBOX);
         on(routes, "outboxes/" + Routes.NAME + "/dead-letters", Kind.DEAD_LETTERS);
     }
@@ -102,9 +136,18 @@ public final class InspectorRoutes {
                         .inspector()
                         .orElseThrow(() -> new Refusal(Problem.rejected(404, Inspector.OFF)));
         String name =
-                kind == Kind.STATE
-                        ? request.query("path").orElse("")
-                        : PercentEncoding.decode("outbox", outbox);
+                switch (kind) {
+                    case STATE -> request.query("path").orElse("");
+                    case ENTITIES ->
+                            kindOfEntity(request) + "/" + request.query("prefix").orElse("");
+                    case ENTITY ->
+                            Refusal.validated(
+                                    () ->
+                                            EntityIds.of(
+                                                    kindOfEntity(request),
+                                                    request.query("key").orElse("")));
+                    default -> PercentEncoding.decode("outbox", outbox);
+                };
         try {
             return Refusal.validated(() -> source.read(own, new Listing(kind, name), request))
                     .thenApply(InspectorRoutes::respond)
@@ -113,6 +156,17 @@ public final class InspectorRoutes {
             throw new Refusal(
                     Problem.of(new Rejection.Overloaded(RETRY_MILLIS, e.getMessage(), false)));
         }
+    }
+
+    private String kindOfEntity(Request request) {
+        if (kinds.isEmpty())
+            throw Refusal.badRequest("only the address of a group of entities has entities");
+        return request.query("kind")
+                .filter(kinds::contains)
+                .orElseThrow(
+                        () ->
+                                Refusal.badRequest(
+                                        "the kind must be one of " + String.join(", ", kinds)));
     }
 
     private static Response respond(ObjectNode page) {
@@ -128,7 +182,9 @@ public final class InspectorRoutes {
         if (cause instanceof IllegalArgumentException) {
             return Problem.badRequest(cause.getMessage());
         }
-        if (cause instanceof IllegalStateException) return Problem.notServing(cause.getMessage());
+        if (cause instanceof IllegalStateException || cause instanceof StateUnavailable) {
+            return Problem.notServing(cause.getMessage());
+        }
         throw new CompletionException(cause);
     }
 }

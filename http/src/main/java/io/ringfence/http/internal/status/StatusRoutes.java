@@ -61,6 +61,10 @@ public record StatusRoutes(
         body.put("history", StatusJson.history(group.history(), System.nanoTime()));
         body.put("inspector", group.handle().inspector().isPresent());
         if (names.size() > 1) body.put("groups", names);
+        partitions
+                .map(HostedPartitions::kindNames)
+                .filter(kinds -> !kinds.isEmpty())
+                .ifPresent(kinds -> body.put("kinds", kinds));
         body.putAll(ofPartitions);
         return Json.response(200, body);
     }

@@ -1,0 +1,73 @@
+package io.ringfence.internal.inspect;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.entity.internal.EntityEvent;
+import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the entity and the user's values in what a group of entities stores. */
+record EntityJson(EntityMachine machine) {
+    /** The user's value in an event or a reply of the adapter. */
+    Object unwrapped(Object value) {
+        if (value instanceof EntityEvent e) return machine.kinds().ofId(e.id()).event(e.event());
+        if (value instanceof EntityReply.State s) return machine.kinds().ofId(s.id()).received(s);
+        return value instanceof EntityReply.Reply reply ? reply.value() : value;
+    }
+
+    /** Without the event of a decision that only changes timers, or only deletes. */
+    List<Payload> usersEvents(List<Payload> events) {
+        return events.stream().filter(each -> event(each).hasEvent()).toList();
+    }
+
+    /** Adds the entity that has decided, and whether it has deleted itself. */
+    void addOwner(ObjectNode json, Content.Decided decided) {
+        owner(decided).ifPresent(id -> json.put("entity", id));
+        if (decided.events().stream().anyMatch(e -> event(e).write() == EntityEvent.Write.DELETE)) {
+            json.put("deleted", true);
+        }
+    }
+
+    boolean isOf(String id, Entry entry) {
+        return entry.content() instanceof Content.Decided decided
+                && owner(decided).filter(id::equals).isPresent();
+    }
+
+    /** The log has no commands, so an entry that changes nothing does not name its entity. */
+    private Optional<String> owner(Content.Decided decided) {
+        if (!decided.events().isEmpty()) return Optional.of(event(decided.events().get(0)).id());
+        EntryEffects effects = decided.effects();
+        return effects.fired()
+                .or(() -> effects.scheduled().stream().findFirst().map(timer -> timer.key()))
+                .map(EntityIds::ownerOf)
+                .or(
+                        () ->
+                                effects.sent().stream()
+                                        .filter(each -> each.failure().isPresent())
+                                        .findFirst()
+                                        .flatMap(
+                                                parked -> idOf(parked.outbox(), parked.command())));
+    }
+
+    /** The entity that has published an event, or that a message is for. */
+    Optional<String> idOf(String outbox, Payload stored) {
+        if (!Envelope.holdsCommands(outbox)) return Optional.of(event(stored).id());
+        try {
+            return Optional.of(machine.key(machine.codec().decodeCommand(stored.toByteArray())));
+        } catch (RuntimeException e) {
+            // The list of its outbox shows such a message with its bytes and the reason.
+            return Optional.empty();
+        }
+    }
+
+    private EntityEvent event(Payload stored) {
+        return machine.events().decode(stored.toByteArray());
+    }
+}

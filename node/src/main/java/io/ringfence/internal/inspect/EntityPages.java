@@ -1,0 +1,156 @@
+package io.ringfence.internal.inspect;
+
+import static io.ringfence.internal.inspect.ValueJson.JSON;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.StoredEntity;
+import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.internal.context.PublishedState;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.OutboxEvent;
+import io.ringfence.protocol.effects.OutboxQueue;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.log.Log;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * Reads the entities of one replica for one inspection. It may wait for the disk, and throws {@link
+ * io.ringfence.protocol.effects.StateUnavailable} if a read fails.
+ */
+record EntityPages(
+        EntryJson json, PublishedState.AppliedState applied, PendingEffects pending, Log log) {
+    /** The entities whose ids start with the listing's name. It reads one more than it examines. */
+    ObjectNode keys(Listing listing, Page page) {
+        Iterator<Map.Entry<String, byte[]>> from =
+                map().from(Collections.max(List.of(listing.name(), listing.start())));
+        Iterator<Map.Entry<String, byte[]>> rest =
+                StreamSupport.stream(
+                                Spliterators.spliteratorUnknownSize(from, Spliterator.ORDERED),
+                                false)
+                        .takeWhile(each -> each.getKey().startsWith(listing.name()))
+                        .iterator();
+        ObjectNode result = page.of(rest, each -> item(each.getKey(), each.getValue()), n -> n);
+        return rest.hasNext() ? result.put("next", Listing.cursor(rest.next().getKey())) : result;
+    }
+
+    private Page.Item item(String id, byte[] stored) {
+        return new Page.Item(named(id).set("value", state(id, stored)), List.of(), 0);
+    }
+
+    private static ObjectNode named(String id) {
+        String key = EntityIds.key(id);
+        return JSON.objectNode()
+                .put("entity", id)
+                .put("key", key)
+                .put("path", Listing.path("/" + EntityIds.kind(id), key));
+    }
+
+    private JsonNode state(String id, byte[] stored) {
+        return new ValueJson()
+                .decoded(Payload.wrap(StoredEntity.of(stored).state()), bytes -> decode(id, bytes));
+    }
+
+    /** The state of the entity that a path leads into. */
+    Object stateAt(Listing listing) {
+        String id = listing.entityOfPath();
+        byte[] stored = map().get(id);
+        if (stored == null) throw listing.missing();
+        return decode(id, StoredEntity.of(stored).state());
+    }
+
+    private Object decode(String id, byte[] state) {
+        return entities().machine().kinds().ofId(id).state(state);
+    }
+
+    /** The entity's state and timers. The items are its entries, the newest first. */
+    ObjectNode entity(String id, Page page) {
+        byte[] stored = map().get(id);
+        ObjectNode result =
+                named(id).put("exists", stored != null).put("at", applied.at().toString());
+        result.set("state", state(id, stored));
+        ObjectNode timers =
+                page.beside()
+                        .of(
+                                pending.timers().stream()
+                                        .filter(timer -> EntityIds.ownerOf(timer.key()).equals(id)),
+                                json::of);
+        result.put("moreTimers", timers.hasNonNull("next")).set("timers", timers.get("items"));
+        return result.setAll(entries(id, page));
+    }
+
+    private ObjectNode entries(String id, Page page) {
+        long newest = applied.at().index().min(log.lastId().index()).value();
+        Iterator<Index> rest =
+                LongStream.iterate(
+                                Math.min(newest, page.from().orElse(newest)),
+                                i -> i > log.base().index().value(),
+                                i -> i - 1)
+                        .mapToObj(Index::of)
+                        .filter(at -> isOf(id, at))
+                        .iterator();
+        ObjectNode result =
+                page.of(rest, at -> json.of(log.range(at, at).get(0), log.format(at)), n -> n);
+        return rest.hasNext() ? result.put("next", rest.next().value()) : result;
+    }
+
+    private boolean isOf(String id, Index at) {
+        return at.value() > log.base().index().value()
+                && at.value() <= log.lastId().index().value()
+                && entities().isOf(id, log.range(at, at).get(0));
+    }
+
+    /**
+     * The parked and waiting messages to the entity, and the waiting ones that its entries have
+     * sent.
+     */
+    ObjectNode messages(String id, Page page) {
+        Stream<Supplier<Page.Item>> found =
+                pending.outboxes().keySet().stream()
+                        .filter(Envelope::holdsCommands)
+                        .map(outbox -> messages(id, outbox))
+                        .reduce(Stream.empty(), Stream::concat);
+        return page.beside().of(found, Supplier::get);
+    }
+
+    private Stream<Supplier<Page.Item>> messages(String id, String outbox) {
+        OutboxQueue queue = pending.outbox(outbox);
+        return Stream.concat(
+                queue.deadLetters().stream()
+                        .filter(each -> concerns(id, outbox, each.event()))
+                        .map(each -> () -> in(outbox, json.of(outbox, each))),
+                queue.events().stream()
+                        .filter(each -> concerns(id, outbox, each))
+                        .map(each -> () -> in(outbox, json.of(outbox, each))));
+    }
+
+    private boolean concerns(String id, String outbox, OutboxEvent message) {
+        return isOf(id, message.id().entry().index())
+                || entities().idOf(outbox, message.event()).filter(id::equals).isPresent();
+    }
+
+    private static Page.Item in(String outbox, Page.Item message) {
+        message.json().put("outbox", outbox);
+        return message;
+    }
+
+    private EntityMap map() {
+        return (EntityMap) applied.state();
+    }
+
+    private EntityJson entities() {
+        return json.entities().orElseThrow();
+    }
+}
