@@ -87,8 +87,6 @@ final class CommandTree {
                     Map.entry("inspect", InspectCommands.class),
                     Map.entry("inspect entries", InspectCommands.Entries.class),
                     Map.entry("inspect state", InspectCommands.State.class),
-                    Map.entry("inspect entities", InspectCommands.Entities.class),
-                    Map.entry("inspect entity", InspectCommands.Entity.class),
                     Map.entry("inspect timers", InspectCommands.Timers.class),
                     Map.entry("inspect outbox", InspectCommands.Outbox.class),
                     Map.entry("inspect dead-letters", InspectCommands.DeadLetters.class),

@@ -11,6 +11,7 @@ import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Finds the entity and the user's values in what a group of entities stores. */
@@ -18,7 +19,9 @@ record EntityJson(EntityMachine machine) {
     /** The user's value in an event or a reply of the adapter. */
     Object unwrapped(Object value) {
         if (value instanceof EntityEvent e) return machine.kinds().ofId(e.id()).event(e.event());
-        if (value instanceof EntityReply.State s) return machine.kinds().ofId(s.id()).received(s);
+        if (value instanceof EntityReply.State s) {
+            return Map.of("state", machine.kinds().ofId(s.id()).received(s));
+        }
         return value instanceof EntityReply.Reply reply ? reply.value() : value;
     }
 

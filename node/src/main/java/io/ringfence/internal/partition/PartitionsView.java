@@ -188,7 +188,7 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
     }
 
     /** Whether all reachable nodes have stopped delivering messages for that pause. */
-    boolean isQuiet(long pause) {
+    public boolean isQuiet(long pause) {
         return table.nodes().keySet().stream()
                 .filter(up::contains)
                 .allMatch(

@@ -21,6 +21,8 @@ import picocli.CommandLine.Parameters;
         description =
                 "Shows the entries, the state, the timers and the outboxes of a running replica, or"
                         + " of all partitions, as one line of JSON for each item.",
+        // Not in CommandTree, for which they would have to be public.
+        subcommands = {InspectCommands.Entities.class, InspectCommands.Entity.class},
         synopsisSubcommandLabel = "COMMAND")
 public final class InspectCommands {
     /** Reads pages until it has enough items. */
@@ -139,7 +141,7 @@ public final class InspectCommands {
             name = "entities",
             description =
                     "Shows the entities of one kind with their states, in the order of their keys.")
-    public static final class Entities extends Listing {
+    static final class Entities extends Listing {
         @Parameters(index = "0", paramLabel = "KIND", description = "The name of the kind.")
         private String kind;
 
@@ -164,8 +166,8 @@ public final class InspectCommands {
             name = "entity",
             description =
                     "Shows the state, the timers and the messages of one entity, and then its"
-                        + " entries, the newest first.")
-    public static final class Entity extends Listing {
+                            + " entries, the newest first.")
+    static final class Entity extends Listing {
         @Parameters(index = "0", paramLabel = "KIND", description = "The name of the kind.")
         private String kind;
 

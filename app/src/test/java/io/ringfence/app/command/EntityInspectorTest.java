@@ -1,0 +1,320 @@
+package io.ringfence.app.command;
+
+import static io.ringfence.TestMember.TIMEOUT;
+import static io.ringfence.TestMember.done;
+import static io.ringfence.app.command.support.NodeCalls.escaped;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.Group;
+import io.ringfence.GroupHandle;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.TestMember;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.entities.Shop;
+import io.ringfence.entities.Shop.Order;
+import io.ringfence.entities.Shop.Stock;
+import io.ringfence.http.Chromium;
+import io.ringfence.http.OperatorHttp;
+import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.partition.PlacementMachine;
+import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.PlacementChange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The inspector of a group of entities, through its routes, its commands and the status page. */
+class EntityInspectorTest {
+    private static final Group<?, ?, ?> SHOP =
+            Shop.group().withPartitions(3).withVoters("r1", "r2");
+    private static final String ODD = "a/b ~1 \"ü\" 50%+#&😀<img src=x>";
+    private static final List<String> ARTICLES =
+            Stream.concat(
+                            IntStream.range(0, 30).mapToObj("t/%02d"::formatted),
+                            Stream.of("t/" + ODD, "t/" + "茶".repeat(510), "t/😀", "t/～"))
+                    .toList();
+    private static final List<ReplicaHost<?, ?>> HOSTS = new ArrayList<>();
+    private static final List<OperatorHttp> SERVERS = new ArrayList<>();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @TempDir private static Path root;
+
+    private final Terminal terminal = new Terminal();
+
+    @BeforeAll
+    static void start() throws Exception {
+        String[] seeds = {"127.0.0.1:" + TestPorts.free(), "127.0.0.1:" + TestPorts.free()};
+        for (int i = 0; i < seeds.length; i++) {
+            String node = SHOP.voters().get(i);
+            HOSTS.add(
+                    ReplicaSetup.of(SHOP, root.resolve(node))
+                            .withOverrides(
+                                    ConfigFactory.parseString("ringfence.inspector = on")
+                                            .withFallback(TestSettings.PARTITIONS))
+                            .withNode(node, seeds[i])
+                            .withSeeds(seeds[0])
+                            .start());
+            SERVERS.add(OperatorHttp.start(HOSTS.get(i), "127.0.0.1", 0));
+        }
+        Stream.concat(ARTICLES.stream(), Stream.of("s", "u"))
+                .map(
+                        key ->
+                                HOSTS.get(0)
+                                        .entities(Stock.class)
+                                        .submit(new Stock.Add(key, 7), TIMEOUT))
+                .toList()
+                .forEach(TestMember::done);
+        submit(new Order.Place(ODD, ODD, -1));
+        submit(new Order.Expire(ODD, 3_600_000));
+        submit(new Order.Expire(ODD + "#expiry", 3_600_000));
+        submit(new Order.Expire("closed", 3_600_000));
+        submit(new Order.Close("closed"));
+        await(
+                () ->
+                        assertThat(entity("stock", ODD).findValuesAsText("outbox"))
+                                .contains("messages.parked"));
+        await(() -> assertThat(entity("order", ODD).path("messages")).isEmpty());
+    }
+
+    @AfterAll
+    static void stop() {
+        SERVERS.forEach(OperatorHttp::close);
+        HOSTS.parallelStream().forEach(ReplicaHost::close);
+    }
+
+    private static void submit(Order.Command command) {
+        done(HOSTS.get(0).entities(Order.class).submit(command, Map.of("user", "ann"), TIMEOUT));
+    }
+
+    private static void await(Runnable assertion) {
+        TestMember.await(HOSTS.get(0).system(), assertion);
+    }
+
+    private static JsonNode get(int status, String path) {
+        URI uri = URI.create(SERVERS.get(0).urlAt("127.0.0.1") + path);
+        HttpResponse<String> response =
+                HTTP.sendAsync(
+                                HttpRequest.newBuilder(uri).build(),
+                                HttpResponse.BodyHandlers.ofString())
+                        .join();
+        assertThat(response.statusCode()).as(response::body).isEqualTo(status);
+        return parse(response.body());
+    }
+
+    private static JsonNode entity(String kind, String key) {
+        return get(200, "/v1/inspect/entity?kind=" + kind + "&key=" + escaped(key));
+    }
+
+    private static JsonNode parse(String json) {
+        try {
+            return JSON.readTree(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<JsonNode> inspect(int node, String... words) {
+        String[] line =
+                Stream.concat(Stream.of("inspect"), Stream.of(words)).toArray(String[]::new);
+        assertThat(terminal.run(SERVERS.get(node).port(), line)).as(terminal::err).isZero();
+        return terminal.out().lines().map(EntityInspectorTest::parse).toList();
+    }
+
+    /** That field of the items of all pages. */
+    private static List<String> paged(String path, String field) {
+        List<String> all = new ArrayList<>();
+        JsonNode page = get(200, path);
+        while (true) {
+            page.path("items").forEach(item -> all.add(item.path(field).asText()));
+            if (!page.hasNonNull("next")) return all;
+            page = get(200, path + "&from=" + page.path("next").asText());
+        }
+    }
+
+    @Test
+    void everyNodeShowsAnEntityWithItsOwnTimersAndEntries() {
+        for (int node = 0; node < HOSTS.size(); node++) {
+            List<JsonNode> lines = inspect(node, "entity", "order", ODD);
+
+            assertThat(lines).hasSize(3);
+            assertThat(lines.get(0).at("/state/article").asText()).isEqualTo(ODD);
+            assertThat(lines.get(0).path("timers").findValuesAsText("key"))
+                    .containsExactly("expiry");
+            assertThat(lines.get(1).path("scheduled").has("expiry")).isTrue();
+            assertThat(lines.get(1).path("events")).isEmpty();
+            assertThat(
+                            Stream.of(
+                                    "/events/0/Placed/article",
+                                    "/reply",
+                                    "/sent/0/entity",
+                                    "/sent/0/command/Take/items",
+                                    "/metadata/user"))
+                    .map(path -> lines.get(2).at(path).asText())
+                    .containsExactly(ODD, "PLACED", "stock/" + ODD, "-1", "ann");
+        }
+        assertThat(
+                        paged(
+                                "/v1/inspect/entity?kind=order&limit=1&key=" + escaped(ODD),
+                                "commandType"))
+                .containsExactly("Expire", "Place");
+    }
+
+    @Test
+    void anAbsentEntityStillHasEntriesAndParkedMessages() {
+        JsonNode closed = entity("order", "closed");
+        assertThat(
+                        Stream.of(
+                                "/exists",
+                                "/state/status",
+                                "/items/0/deleted",
+                                "/items/0/cancelled/0"))
+                .map(path -> closed.at(path).asText())
+                .containsExactly("false", "NONE", "true", "expiry");
+
+        JsonNode stock = entity("stock", ODD);
+        assertThat(stock.at("/messages/0/error").asText()).contains("a negative number");
+        assertThat(stock.at("/items/0/rejection").asText()).contains("a negative number");
+        assertThat(entity("stock", "s").path("messages")).isEmpty();
+    }
+
+    @Test
+    void aWaitingMessageIsShownWithItsSenderAndItsReceiver() {
+        long pause = changeTable(new PlacementChange.Pause()).pause();
+        try {
+            await(() -> assertThat(partitions(0).view().isQuiet(pause)).isTrue());
+            submit(new Order.Place("paused", "rare", 1));
+
+            for (JsonNode each : List.of(entity("order", "paused"), entity("stock", "rare"))) {
+                assertThat(each.path("messages").findValuesAsText("entity"))
+                        .containsExactly("stock/rare");
+            }
+        } finally {
+            changeTable(new PlacementChange.Resume(pause));
+        }
+    }
+
+    private static NodePartitions<?, ?> partitions(int node) {
+        return HOSTS.get(node).partitioned(SHOP).current().orElseThrow();
+    }
+
+    @SuppressWarnings("unchecked") // these are the types of the placement table
+    private static Placement changeTable(PlacementChange change) {
+        var table =
+                (GroupHandle<PlacementMachine.Request, PlacementMachine.Reply>)
+                        partitions(0).tableHandle();
+        return done(table.submit(new PlacementMachine.Request(Optional.of(change)), TIMEOUT))
+                .table()
+                .orElseThrow();
+    }
+
+    @Test
+    void keysAreMergedInOrderAcrossPages() {
+        for (int limit : List.of(1, 7, 500)) {
+            assertThat(paged("/v1/inspect/entities?kind=stock&prefix=t/&limit=" + limit, "key"))
+                    .isEqualTo(ARTICLES);
+        }
+        assertThat(paged("/v1/inspect/entities?kind=stock&limit=1&search=t/2", "key"))
+                .isEqualTo(ARTICLES.subList(20, 30));
+        assertThat(
+                        IntStream.range(0, 3)
+                                .boxed()
+                                .flatMap(
+                                        p ->
+                                                paged(
+                                                        "/groups/shop-"
+                                                                + p
+                                                                + "/v1/inspect/state?limit=4&path=/stock",
+                                                        "key")
+                                                        .stream()))
+                .hasSize(ARTICLES.size() + 2)
+                .containsAll(ARTICLES);
+
+        assertThat(inspect(1, "entities", "stock", "t/", "--limit", "30")).hasSize(30);
+        String from = terminal.err().strip().replace("for more, add --from ", "");
+        assertThat(inspect(1, "entities", "stock", "t/", "--from", from))
+                .map(item -> item.path("key").asText())
+                .isEqualTo(ARTICLES.subList(30, 34));
+        assertThat(entity("stock", ARTICLES.get(31)).path("state").asInt()).isEqualTo(7);
+    }
+
+    @Test
+    void theOtherViewsShowTheUsersValuesAndTheEntity() {
+        String path = inspect(0, "state").get(0).path("path").asText();
+        assertThat(inspect(0, "state", path + "/article").get(0).path("value").asText())
+                .isEqualTo(ODD);
+        assertThat(inspect(0, "timers"))
+                .map(each -> each.path("entity").asText())
+                .containsExactlyInAnyOrder("order/" + ODD, "order/" + ODD + "#expiry");
+        assertThat(inspect(0, "outbox", "orders").get(0).at("/event/Placed/article").asText())
+                .isEqualTo(ODD);
+        assertThat(inspect(0, "dead-letters", "messages.parked").get(0).path("entity").asText())
+                .isEqualTo("stock/" + ODD);
+        assertThat(inspect(0, "entries", "--limit", "500").toString())
+                .contains("\"entity\":\"stock/t/07\"")
+                .doesNotContain("undecodable");
+    }
+
+    @Test
+    void invalidRequestsSayWhatIsWrong() {
+        Map.of(
+                        "entity?kind=cart&key=1", "one of order, stock",
+                        "entities", "one of order, stock",
+                        "entity?kind=order", "1 to 512 characters",
+                        "entities?kind=order&from=7", "an earlier page",
+                        "entities?kind=order&from=kA", "an earlier page",
+                        "state?path=/cart/1", "nothing at /cart/1",
+                        "state?path=/stock/s/x", "nothing at /stock/s/x")
+                .forEach(
+                        (path, why) ->
+                                assertThat(get(400, "/v1/inspect/" + path).path("detail").asText())
+                                        .contains(why));
+    }
+
+    @Test
+    @Tag("ci")
+    void thePageLeadsFromAPrefixToAnEntityAndAlongItsMessage() throws Exception {
+        Optional<Path> program = Chromium.executable();
+        assumeThat(program).as("this test needs Chromium").isPresent();
+        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+            browser.open(SERVERS.get(1).urlAt("127.0.0.1") + "/");
+            browser.await("document.querySelector('#entity-kind option')");
+            browser.eval("document.querySelector('#entity-key').value = 'a/b ~'");
+            browser.eval("document.querySelector('#list-keys').click()");
+            browser.await("document.querySelectorAll('#items .link').length === 2");
+
+            browser.eval("document.querySelector('#items .link').click()");
+            browser.await("document.querySelector('#items .message .link')");
+            assertThat(browser.eval("document.querySelector('#entity').innerText"))
+                    .contains("order/" + ODD, "PLACED", "expiry");
+
+            browser.eval("document.querySelector('#items .message .link').click()");
+            browser.await("document.querySelector('#entity .bad')");
+            assertThat(browser.eval("document.querySelector('#entity').innerText"))
+                    .contains("stock/" + ODD + " does not exist", "a negative number", "Retry");
+            assertThat(browser.eval("document.querySelectorAll('#inspector img').length"))
+                    .isEqualTo("0");
+        }
+    }
+}
