@@ -23,6 +23,8 @@ import io.ringfence.api.OpenedSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.RingfenceClient;
+import io.ringfence.entities.Shop;
+import io.ringfence.entity.EntityClient;
 import io.ringfence.machines.LeaseCommand;
 import io.ringfence.machines.LeaseHolder;
 import io.ringfence.machines.LeaseReply;
@@ -48,6 +50,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -132,6 +135,7 @@ class PublicStagesTest {
                 ReplicaSetup.of(TALLY, root)
                         .withGroup(LEASES)
                         .withGroup(PARTITIONED)
+                        .withGroup(Shop.group().withVoters("r1"))
                         .withObservations(traces)
                         .withOverrides(
                                 settings.withFallback(TestSettings.QUICK_CLUSTER)
@@ -285,6 +289,7 @@ class PublicStagesTest {
                         service,
                         service.session(),
                         router,
+                        host.entities(Shop.Stock.class),
                         LeaseProvider.get(host.system())
                                 .getLease("akka", "ringfence.coordination.lease", "a"));
         return all.filter(type::isInstance).toList();
@@ -308,6 +313,7 @@ class PublicStagesTest {
 
     private static Object argument(Class<?> type, Method method, Object receiver) {
         if (type == Object.class) {
+            if (receiver instanceof EntityClient) return new Shop.Stock.Add("a", 1);
             return receiver instanceof PartitionedClient ? new Ledger.Read("a") : "get";
         }
         // A watch without changes takes all its time.
@@ -315,6 +321,7 @@ class PublicStagesTest {
             return method.getName().equals("changes") ? Duration.ZERO : TIMEOUT.dividedBy(4);
         }
         Consumer<Object> callback = any -> {};
+        Predicate<Object> condition = any -> true;
         return Stream.of(
                         "r1",
                         0,
@@ -322,6 +329,7 @@ class PublicStagesTest {
                         Optional.empty(),
                         host.groups(),
                         callback,
+                        condition,
                         Consistency.LINEARIZABLE,
                         EntryId.of(1, 1),
                         Index.of(1),

@@ -57,8 +57,9 @@ public interface EntityClient<S, C, R> {
      * </ul>
      *
      * <p>If a wait falls behind the changes that the nodes keep ({@code
-     * ringfence.watches.kept-size}), it continues with the current state. Only then can it miss a
-     * state, and the reason of a later timeout says so.
+     * ringfence.watches.kept-size}), it continues with the current state, once all replicas have
+     * responded or were downed. Only then can it miss a state, and the reason of a later timeout
+     * says so.
      *
      * @param within for the command and the wait together
      * @param condition runs in this process like a callback, and should not block

@@ -163,9 +163,10 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // actor systems with the same name are equal
     public synchronized ActorRef<EntityMessage<S, C, R>> ref() {
         ActorSystem<?> current = system.get();
-        if (current.equals(systemOfRef)) return ref;
+        if (current == systemOfRef) return ref;
         String name = "ringfence-entities-" + kind.name() + "." + ACTORS.incrementAndGet();
         try {
             ref = current.systemActorOf(EntityBehavior.create(this), name, Props.empty());
