@@ -10,6 +10,7 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.persistence.StartupException;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.FactoryBean;
@@ -24,11 +25,14 @@ import org.springframework.core.ResolvableType;
 record MachineBeans(ConfigurableListableBeanFactory beans) {
     List<String> names() {
         return Stream.of(EventSourced.class, StateMachine.class)
-                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
-                .filter(this::isSingleton)
+                .flatMap(this::singletons)
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    Stream<String> singletons(Class<?> type) {
+        return Stream.of(beans.getBeanNamesForType(type, true, false)).filter(this::isSingleton);
     }
 
     /**
@@ -65,20 +69,26 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
     void defineClients() {
         for (String name : names()) {
             Class<?> type = isPartitioned(name) ? HostedPartitions.class : HostedGroup.class;
-            String bean = name + "Group";
-            // A test may define the client itself.
-            if (beans.containsLocalBean(bean) && beans.isTypeMatch(bean, type)) continue;
-            RootBeanDefinition client = new RootBeanDefinition(type);
-            client.setAttribute(AotFilter.class.getName(), true);
-            client.setTargetType(clientType(type, typeOf(name)));
-            client.setDependsOn(RingfenceAutoConfiguration.HOST);
-            client.setInstanceSupplier(
+            define(
+                    name + "Group",
+                    clientType(type, typeOf(name)),
                     () ->
                             isPartitioned(name)
                                     ? hosted(name).partitions().orElseThrow()
                                     : hosted(name));
-            ((BeanDefinitionRegistry) beans).registerBeanDefinition(bean, client);
         }
+    }
+
+    /** Defines a client, which is created after the host. */
+    void define(String bean, ResolvableType type, Supplier<?> instance) {
+        // A test may define the client itself.
+        if (beans.containsLocalBean(bean) && beans.isTypeMatch(bean, type.toClass())) return;
+        RootBeanDefinition client = new RootBeanDefinition(type.toClass());
+        client.setAttribute(AotFilter.class.getName(), true);
+        client.setTargetType(type);
+        client.setDependsOn(RingfenceAutoConfiguration.HOST);
+        client.setInstanceSupplier(instance);
+        ((BeanDefinitionRegistry) beans).registerBeanDefinition(bean, client);
     }
 
     /**
@@ -91,9 +101,12 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
         }
     }
 
+    ReplicaHost<?, ?> host() {
+        return beans.getBean(RingfenceAutoConfiguration.HOST, ReplicaHost.class);
+    }
+
     HostedGroup<?, ?> hosted(String name) {
-        ReplicaHost<?, ?> host = beans.getBean(RingfenceAutoConfiguration.HOST, ReplicaHost.class);
-        return host.groups().stream()
+        return host().groups().stream()
                 .filter(group -> group.name().equals(name))
                 .findFirst()
                 .orElseThrow();

@@ -4,6 +4,7 @@ import io.ringfence.HostedGroup;
 import io.ringfence.HostedPartitions;
 import io.ringfence.Registration;
 import io.ringfence.api.EventSourced;
+import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.internal.PositionedTarget;
 import io.ringfence.persistence.StartupException;
@@ -40,6 +41,10 @@ final class OutboxBeans implements SmartLifecycle {
         for (String bean : machines.beans().getBeanNamesForType(Outbox.class)) {
             Outbox<?, ?> outbox = machines.beans().getBean(bean, Outbox.class);
             registrations.add(deliver(groupOf(bean), inSpringTransactions(bean, outbox)));
+        }
+        EntityBeans entities = new EntityBeans(machines);
+        for (String bean : machines.beans().getBeanNamesForType(EntityOutbox.class)) {
+            registrations.add(entities.deliver(bean, outbox -> inSpringTransactions(bean, outbox)));
         }
     }
 
@@ -90,7 +95,7 @@ final class OutboxBeans implements SmartLifecycle {
         throw new StartupException(
                 ("the outbox of the bean %s takes events of %s, which %s. Declare it as"
                      + " Outbox<EVENT, COMMAND> with the types of one state machine, or register it"
-                     + " with HostedGroup.deliver")
+                     + " with HostedGroup.deliver. For entities, use EntityOutbox")
                         .formatted(
                                 handler,
                                 event.toClass().getName(),

@@ -13,12 +13,15 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
+import io.ringfence.entity.Entity;
 import io.ringfence.http.HttpException;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.StartupException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,18 +44,20 @@ import org.springframework.core.env.Environment;
 
 /**
  * Runs a replica for each bean of {@link EventSourced} or {@link StateMachine}, in a group that has
- * the bean's name. It defines these beans:
+ * the bean's name. All beans of {@link Entity} share the group {@code entities}. It defines these
+ * beans:
  *
  * <ul>
  *   <li>a {@code HostedGroup} for each state machine, with the types of its commands and replies,
  *       or {@code HostedPartitions} for one that is {@code Partitioned};
+ *   <li>an {@code EntityClient} for each kind of entity, with its types;
  *   <li>the {@link ReplicaHost}, and an {@link OperatorHttp} with the status page;
  *   <li>the health indicator {@code ringfence}, if the application has the actuator.
  * </ul>
  *
- * <p>Each bean of {@code Outbox} is the handler of that outbox. The settings come from the
- * properties {@code ringfence.*} and {@code akka.*}. An application with a {@code ReplicaHost} bean
- * of its own gets none of this.
+ * <p>Each bean of {@code Outbox} or {@code EntityOutbox} is the handler of that outbox. The
+ * settings come from the properties {@code ringfence.*} and {@code akka.*}. An application with a
+ * {@code ReplicaHost} bean of its own gets none of this.
  */
 @AutoConfiguration
 public final class RingfenceAutoConfiguration {
@@ -83,6 +88,9 @@ public final class RingfenceAutoConfiguration {
 
         @ConditionalOnBean(StateMachine.class)
         interface OfCommands {}
+
+        @ConditionalOnBean(Entity.class)
+        interface OfEntities {}
     }
 
     /** Never lazy: the other nodes and the operators need this node before its first request. */
@@ -95,8 +103,11 @@ public final class RingfenceAutoConfiguration {
         /** Runs before a test's overrides, such as {@code @MockitoBean}, look for the clients. */
         @Bean
         static BeanDefinitionRegistryPostProcessor ringfenceClients() {
-            return beans ->
-                    new MachineBeans((ConfigurableListableBeanFactory) beans).defineClients();
+            return beans -> {
+                MachineBeans machines = new MachineBeans((ConfigurableListableBeanFactory) beans);
+                machines.defineClients();
+                new EntityBeans(machines).defineClients();
+            };
         }
 
         @Bean
@@ -156,10 +167,12 @@ public final class RingfenceAutoConfiguration {
         }
 
         private static ReplicaSetup<?, ?> setup(StarterNode node, MachineBeans machines) {
+            List<Group<?, ?, ?>> groups = new ArrayList<>();
+            for (String name : machines.names()) groups.add(machines.group(name, node::partitions));
+            new EntityBeans(machines).group(node::partitions).ifPresent(groups::add);
             ReplicaSetup<?, ?> setup = null;
-            for (String name : machines.names()) {
-                Group<?, ?, ?> group =
-                        machines.group(name, node::partitions).withVoters(node.voters());
+            for (Group<?, ?, ?> each : groups) {
+                Group<?, ?, ?> group = each.withVoters(node.voters());
                 setup = setup == null ? node.setup(group) : setup.withGroup(group);
             }
             if (setup != null) return setup;

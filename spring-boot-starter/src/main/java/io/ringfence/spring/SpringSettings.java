@@ -105,7 +105,7 @@ final class SpringSettings {
                 "nothing reads "
                         + String.join("; ", given)
                         + ". The starter reads these settings if the application has a bean of"
-                        + " EventSourced or StateMachine, and none of ReplicaHost");
+                        + " Entity, EventSourced or StateMachine, and none of ReplicaHost");
     }
 
     private boolean isEmptySection(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.HostedGroup;
 import io.ringfence.api.EventSourced;
+import io.ringfence.entity.Entity;
+import io.ringfence.spring.StarterTest.Guests;
 import io.ringfence.spring.StarterTest.Orders;
 import io.ringfence.spring.StarterTest.Total;
 import org.junit.jupiter.api.AutoClose;
@@ -64,6 +66,18 @@ class BeanDefinitionsTest {
         }
     }
 
+    @Configuration(proxyBeanMethods = false)
+    static class Untyped {
+        @Bean
+        Entity<?, ?, ?, ?> guests() {
+            return new Guests();
+        }
+    }
+
+    private static void assertRefused(ApplicationContextRunner application, String why) {
+        application.run(failed -> assertThat(failed).getFailure().hasMessageContaining(why));
+    }
+
     private String[] clients(Class<?> command, Class<?> reply) {
         return context.getBeanFactory()
                 .getBeanNamesForType(
@@ -84,7 +98,7 @@ class BeanDefinitionsTest {
 
     @Test
     void codeIsGeneratedAheadOfTime() {
-        context.register(Plain.class);
+        context.register(Guests.class, Plain.class);
         ClassNameGenerator names = new ClassNameGenerator(ClassName.get(Plain.class));
 
         assertThat(
@@ -104,6 +118,20 @@ class BeanDefinitionsTest {
         starter.withParent(context)
                 .withPropertyValues("ringfence.inspector=on")
                 .run(child -> assertThat(child).hasNotFailed());
+    }
+
+    @Test
+    void entitiesThatCannotFormAGroupAreRefused() {
+        ApplicationContextRunner guests = starter.withBean("guests", Guests.class);
+
+        assertRefused(guests, "set ringfence.node.partitions");
+        assertRefused(
+                guests.withBean("again", Guests.class), "two kinds of entity are named guests");
+        assertRefused(
+                guests.withBean("entities", Orders.class), "no state machine can have that name");
+        assertRefused(
+                starter.withUserConfiguration(Untyped.class),
+                "declare the bean guests with its own class");
     }
 
     @Test

@@ -15,10 +15,13 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Partitioned;
 import io.ringfence.api.PartitionedClient;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.EntityClient;
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.DeliveryPolicy;
+import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.outbox.internal.PositionedTarget;
@@ -39,6 +42,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -65,7 +69,10 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** An application with three state machines, and settings that are meant for a group of three. */
+/**
+ * An application with three state machines, two kinds of entity, and settings that are meant for a
+ * group of three.
+ */
 @RingfenceTest(
         classes = StarterTest.Shop.class,
         properties = {
@@ -86,6 +93,10 @@ class StarterTest {
     @Autowired private HostedGroup<Long, Long> second;
     @Autowired private PartitionedClient<Integer, String> third;
     @Autowired private HostedPartitions<Integer, String> partitions;
+    @Autowired private EntityClient<Integer, Visits.Visit, Boolean> visits;
+    @Autowired private EntityClient<String, Guests.Greet, Boolean> guests;
+    @Autowired private HostedPartitions<?, ?> entitiesGroup;
+    @Autowired private ConfigurableListableBeanFactory context;
     @Autowired private ReplicaHost<?, ?> host;
     @Autowired private OperatorHttp http;
     @Autowired private HealthIndicator health;
@@ -150,6 +161,65 @@ class StarterTest {
         }
     }
 
+    /** Counts the visits of a page, and greets each guest. */
+    static final class Visits implements Entity<Integer, Visits.Visit, Visits.Visit, Boolean> {
+        record Visit(String page, String guest) {}
+
+        @Override
+        public String name() {
+            return "visits";
+        }
+
+        @Override
+        public String key(Visit visit) {
+            return visit.page();
+        }
+
+        @Override
+        public Integer empty() {
+            return 0;
+        }
+
+        @Override
+        public Decision<Visit, Boolean> decide(Integer count, Context context, Visit visit) {
+            return send(new Guests.Greet(visit.guest())).publish("pages").persist(visit, true);
+        }
+
+        @Override
+        public Integer apply(Integer count, Visit visit) {
+            return count + 1;
+        }
+    }
+
+    static final class Guests implements Entity<String, Guests.Greet, String, Boolean> {
+        record Greet(String guest) {}
+
+        @Override
+        public String name() {
+            return "guests";
+        }
+
+        @Override
+        public String key(Greet greet) {
+            return greet.guest();
+        }
+
+        @Override
+        public String empty() {
+            return "";
+        }
+
+        @Override
+        public Decision<String, Boolean> decide(String last, Context context, Greet greet) {
+            return Decision.persist("hello " + greet.guest(), true);
+        }
+
+        @Override
+        public String apply(String last, String greeting) {
+            return greeting;
+        }
+    }
+
     @SpringBootConfiguration
     @ImportAutoConfiguration(RingfenceAutoConfiguration.class)
     static class Shop {
@@ -166,6 +236,32 @@ class StarterTest {
         @Bean
         Countdown countdown() {
             return new Countdown();
+        }
+
+        @Bean
+        Visits visits() {
+            return new Visits();
+        }
+
+        @Bean
+        Guests guests() {
+            return new Guests();
+        }
+
+        /** Fails once after it has written. */
+        @Bean
+        EntityOutbox<Visits.Visit> pages(JdbcTemplate jdbc) {
+            jdbc.execute("CREATE TABLE pages (name text, attempt int)");
+            AtomicInteger calls = new AtomicInteger();
+            return EntityOutbox.jdbc(
+                    "pages",
+                    Visits.Visit.class,
+                    jdbc.getDataSource(),
+                    (sql, key, next) -> {
+                        jdbc.update(
+                                "INSERT INTO pages VALUES (?, ?)", key, calls.incrementAndGet());
+                        if (calls.get() == 1) throw new IllegalStateException("not yet");
+                    });
         }
 
         /** Runs before any test has asked for a bean. */
@@ -246,6 +342,40 @@ class StarterTest {
                 .isEqualTo(5);
         assertThat(host.system().settings().config().getString("ringfence.profile"))
                 .isEqualTo("fast");
+    }
+
+    @Test
+    void eachKindHasAClientAndItsOutboxRunsInATransaction() {
+        visits.submit(new Visits.Visit("home", "ann"), TIMEOUT)
+                .toCompletableFuture()
+                .join()
+                .orElseThrow();
+
+        assertThat(
+                        guests.await("ann", TIMEOUT, last -> !last.isEmpty())
+                                .thenApply(Outcome::orElseThrow))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo("hello ann");
+        assertThat(entitiesGroup).isNotSameAs(partitions);
+        await(
+                () ->
+                        assertThat(
+                                        jdbc.queryForList(
+                                                "SELECT name || attempt FROM pages", String.class))
+                                .containsExactly("home2"));
+    }
+
+    @Test
+    void anOutboxForEventsOfNoKindNamesItsBean() {
+        context.registerSingleton(
+                "stray", EntityOutbox.each("stray", Long.class, (key, next) -> Optional.empty()));
+
+        assertThatThrownBy(
+                        () ->
+                                new EntityBeans(new MachineBeans(context))
+                                        .deliver("stray", same -> same))
+                .hasMessageContainingAll(
+                        "the bean stray", "not an event of the kinds guests, visits");
     }
 
     @Test
