@@ -336,6 +336,7 @@ public final class StoppedNode implements AutoCloseable {
      */
     public void empty(String group) {
         unload();
+        EntityDirectory.of(hold.directory().path(), group).delete();
         new ReplicaRows(database).delete(Journal.persistenceId(group, id.replica()), ownership());
     }
 

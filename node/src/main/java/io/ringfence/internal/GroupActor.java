@@ -6,6 +6,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -58,6 +59,7 @@ import io.ringfence.internal.request.ReaderActor;
 import io.ringfence.internal.request.RouterActor;
 import io.ringfence.internal.request.StatusActor;
 import io.ringfence.internal.request.WatchersActor;
+import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.ReplicaId;
 import java.util.HashSet;
@@ -215,12 +217,18 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                 .onMessage(LeaderMoved.class, this::onLeaderMoved)
                 .onMessage(GroupActorMessage.Stop.class, m -> onStop())
                 .onSignal(ChildFailed.class, failed -> stopFailed(failed.getCause()))
+                .onSignal(PostStop.class, signal -> onStopped())
                 .build();
     }
 
     private Behavior<GroupActorMessage> onStop() {
         shutdown.cancel();
         return Behaviors.stopped();
+    }
+
+    private Behavior<GroupActorMessage> onStopped() {
+        shared.entityFiles().ifPresent(EntityFiles::close);
+        return this;
     }
 
     private Behavior<GroupActorMessage> onGetRefs(GetRefs m) {

@@ -19,6 +19,7 @@ import io.ringfence.Settings;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.client.Backlogs;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.GroupValidator;
@@ -61,6 +62,8 @@ import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.Storage;
 import io.ringfence.internal.replica.StoredState;
+import io.ringfence.internal.store.EntityDirectory;
+import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
@@ -172,7 +175,8 @@ public final class NodeGroups {
         Roster roster = roster(group);
         GroupTypes own = types.get();
         StateMachine<S, C, R> machine = own.withDefaults(group.machine());
-        GroupContext shared = createContext(roster, machine, own, Optional.empty());
+        GroupContext shared =
+                createContext(roster, machine, own, Optional.empty(), Optional.empty());
         verdicts.add(
                 shared.types()
                         .verdict()
@@ -231,7 +235,7 @@ public final class NodeGroups {
                                 group.partitions(),
                                 group.voters(),
                                 table.running(),
-                                new PartitionStarter(types),
+                                new PartitionStarter(types, directory),
                                 () -> data.current().map(DataOwnership.Held::ownership),
                                 meterFactory.with(
                                         "replica",
@@ -257,8 +261,10 @@ public final class NodeGroups {
         private int runs;
 
         private final GroupTypes types;
+        private final Path directory;
 
-        PartitionStarter(GroupTypes types) {
+        PartitionStarter(GroupTypes types, Path directory) {
+            this.directory = directory;
             this.types = types;
         }
 
@@ -270,9 +276,10 @@ public final class NodeGroups {
                 Supplier<GroupRelease> activated) {
             GroupTypes own = types.forPartition(activated);
             StateMachine<?, C, R> bound = own.withDefaults(machine);
+            Optional<EntityFiles> files = EntityMachine.in(machine).map(entities -> files(roster));
             GroupContext shared;
             synchronized (NodeGroups.this) {
-                shared = createContext(roster, bound, own, Optional.of(peers));
+                shared = createContext(roster, bound, own, Optional.of(peers), files);
             }
             hosted.partitionStarted();
             LocalGroupHandle<C, R> handle =
@@ -280,6 +287,13 @@ public final class NodeGroups {
             handle.guardMembers(
                     (change, within) -> CompletableFuture.completedFuture(Optional.of(PLANNED)));
             return handle.running();
+        }
+
+        private EntityFiles files(Roster roster) {
+            return new EntityFiles(
+                    EntityDirectory.of(directory, roster.group()),
+                    budget::entityBytes,
+                    system.dispatchers().lookup(DispatcherSelector.blocking()));
         }
 
         @Override
@@ -320,7 +334,8 @@ public final class NodeGroups {
             Roster roster,
             StateMachine<?, ?, ?> machine,
             GroupTypes types,
-            Optional<Supplier<Set<ReplicaId>>> peers) {
+            Optional<Supplier<Set<ReplicaId>>> peers,
+            Optional<EntityFiles> entityFiles) {
         MeterFactory own = meterFactory.with("replica", settings.replica().name());
         if (started.isEmpty()) {
             FailoverGauges.register(meterFactory, FailoverBound.of(system.settings().config()));
@@ -350,7 +365,8 @@ public final class NodeGroups {
                 LeaderDecisions.of(machine, types, errors, published),
                 budget,
                 false,
-                peers);
+                peers,
+                entityFiles);
     }
 
     /** Only event-sourced groups have timers and outboxes, and metrics for them. */

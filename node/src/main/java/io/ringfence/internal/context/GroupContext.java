@@ -7,6 +7,7 @@ import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.memory.SkippedSnapshots;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.metrics.Traces;
+import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.leader.Candidates;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param warmup whether the group exists only in memory, to warm up the JVM. It has no nodes, and
  *     its leader does not log
  * @param placed for a partition, the replicas that the placement table names now
+ * @param entityFiles present for a partition of entities
  */
 public record GroupContext(
         Roster roster,
@@ -38,7 +40,8 @@ public record GroupContext(
         LeaderDecisions decisions,
         MemoryBudget budget,
         boolean warmup,
-        Optional<Supplier<Set<ReplicaId>>> placed) {
+        Optional<Supplier<Set<ReplicaId>>> placed,
+        Optional<EntityFiles> entityFiles) {
     /** A warm-up group, whose only voter is named like this node's replica. */
     public static GroupContext forWarmup(SettingsTree tree) {
         return new GroupContext(
@@ -54,6 +57,7 @@ public record GroupContext(
                 LeaderDecisions.none(),
                 new MemoryBudget(tree.budgetBytes(), () -> 1),
                 true,
+                Optional.empty(),
                 Optional.empty());
     }
 

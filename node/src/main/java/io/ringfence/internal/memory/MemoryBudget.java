@@ -94,6 +94,11 @@ public final class MemoryBudget {
         return Math.max(4 * MIB, totalBytes / 2 / groups.getAsInt());
     }
 
+    /** How much of one partition's entities may stay in the heap after a snapshot. */
+    public long entityBytes() {
+        return Math.max(256 * KIB, totalBytes / 8 / groups.getAsInt());
+    }
+
     /** The limit of a buffer that also has a setting of its own. */
     public long bytes(Buffer buffer, SizeSetting setting) {
         return setting.raised() ? setting.bytes() : Math.min(setting.bytes(), bytes(buffer));

@@ -11,6 +11,7 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.MembersFormat;
+import io.ringfence.internal.store.EntityDirectory;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.snapshot.ReplicaRows;
@@ -239,6 +240,8 @@ final class LocalReplicas<C, R> {
         Optional<Ownership> ownership = host.ownership().get();
         if (ownership.isEmpty()) return;
         scanAt = Optional.of(Deadline.after(RESCAN));
+        // The files go first, because only rows are found again after a crash.
+        EntityDirectory.of(host.directory(), host.nameOf(p)).delete();
         rows.delete(persistenceId(p), ownership.get());
         held[p] = Held.NOTHING;
         NodeHeap.of(host.system()).freed();

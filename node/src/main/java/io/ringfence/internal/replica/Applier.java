@@ -115,8 +115,7 @@ final class Applier<S, C, R> {
         }
         waiting = Optional.of(new ArrayList<>());
         long generation = this.generation;
-        Machine<S, C, R> empty = machine;
-        chunks.read(snapshot.id(), records -> empty.decode(records, snapshot.position()))
+        machine.read(chunks, snapshot)
                 .whenComplete(
                         (state, failure) ->
                                 replica.tell(

@@ -15,6 +15,7 @@ import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
+import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.MachineErrors;
@@ -39,6 +40,7 @@ import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Sessions;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -86,8 +88,16 @@ public final class Machine<S, C, R> {
         this.stateMachine = stateMachine;
         this.replyBytesMax = replyBytesMax;
         this.changes = changes;
-        this.state = stateMachine.empty();
+        this.state =
+                shared.entityFiles()
+                        .map(files -> asState(EntityMap.over(files, 0)))
+                        .orElseGet(stateMachine::empty);
         useFormat(JsonFormat.FIRST, TypeShape.NONE);
+    }
+
+    @SuppressWarnings("unchecked") // only a group of entities has entity files
+    private S asState(EntityMap entities) {
+        return (S) entities;
     }
 
     private void useFormat(int format, TypeShape shape) {
@@ -205,6 +215,18 @@ public final class Machine<S, C, R> {
     /** The codec of snapshots in that data format. Thread-safe. */
     SnapshotCodec<S> snapshots(int format) {
         return JsonFormat.in(format, stateMachine.snapshots());
+    }
+
+    /** Reads a snapshot on another thread. Entities stay on the disk. */
+    CompletionStage<Image<S>> read(SnapshotChunks chunks, Snapshot snapshot) {
+        if (shared.entityFiles().isEmpty()) {
+            return chunks.read(snapshot.id(), records -> decode(records, snapshot.position()));
+        }
+        return chunks.restore(snapshot.id(), shared.entityFiles().get().repair())
+                .thenApply(
+                        read ->
+                                new Image<>(
+                                        asState(read.state()), read.sessions(), read.effects()));
     }
 
     /** Reads the snapshot at that position. Thread-safe. */
@@ -333,9 +355,17 @@ public final class Machine<S, C, R> {
         Context context = context(entry);
         S before = state;
         List<E> events = calls.decode(machine, entry, encoded);
-        S after = computed.map(this::own).orElseGet(() -> calls.fold(machine, before, events));
+        S after =
+                computed.map(this::own)
+                        .filter(Machine::isAdoptable)
+                        .orElseGet(() -> calls.fold(machine, before, events));
         state = after;
         addChange(entry, () -> machine.definition().change(before, context, events, after));
+    }
+
+    /** After a fallback to an older snapshot, the leader's entities need a file that is gone. */
+    private static boolean isAdoptable(Object state) {
+        return !(state instanceof EntityMap entities) || entities.isReadable();
     }
 
     private void addChange(Entry entry, Supplier<Optional<R>> change) {

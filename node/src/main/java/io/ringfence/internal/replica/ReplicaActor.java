@@ -158,7 +158,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         NodeHeap nodeHeap = NodeHeap.of(context.getSystem());
         this.retention = storage.retention(context.getSystem().settings().config(), nodeHeap);
         this.heap = new HeapReports(nodeHeap);
-        this.logKeeper = new LogKeeper(shared, nodeHeap, applier.taker(), /* stateInFile= */ false);
+        this.logKeeper =
+                new LogKeeper(shared, nodeHeap, applier.taker(), shared.entityFiles().isPresent());
         this.rules = rules(shared);
     }
 
@@ -301,6 +302,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                             clock = clock.after(decision.events(), endedMillis);
                             if (isRefused(after)) return;
                             followDefaults(after);
+                            snapshots.onPersisted(after);
                             decision.actions().forEach(action -> perform(after, action, leader));
                             publish(after);
                             inbox.open();
@@ -465,6 +467,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         if (isRefused(state)) return;
         shared.types().followDefaults(state.log().shape());
         applier.reset();
+        snapshots.follow(state);
         ReplicaDecision decision = rules.on(state, volatileState, new Local.Recovered());
         decision.actions().forEach(action -> perform(state, action, Optional.empty()));
         if (state.snapshot().isEmpty()) heap.restored(state);

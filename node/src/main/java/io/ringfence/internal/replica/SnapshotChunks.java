@@ -9,6 +9,7 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.ReplicaMessage;
+import io.ringfence.internal.store.EntityRepair;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkStore;
@@ -95,6 +96,8 @@ final class SnapshotChunks {
                         context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()),
                         message -> self.tell(new ReplicaMessage.Tell(message)),
                         NodeHeap.of(context.getSystem()).reading().fullBytes());
+        shared.entityFiles()
+                .ifPresent(files -> files.repair().attach(chunks.store::join, chunks.toRules));
         // The actor system's threads may stop before the actor gets to close the store.
         context.getSystem().getWhenTerminated().thenRun(chunks::close);
         return chunks;
@@ -170,6 +173,15 @@ final class SnapshotChunks {
                         CompletableFuture.supplyAsync(
                                 () -> SnapshotReader.readAll(s, ChunkNames.of(id), making),
                                 executor));
+    }
+
+    /** Like {@link EntityRepair#restore}, on a thread that may block. */
+    CompletionStage<EntityRepair.Restored> restore(SnapshotId id, EntityRepair repair) {
+        return enqueue(
+                "reading a snapshot",
+                s ->
+                        CompletableFuture.supplyAsync(
+                                () -> repair.restore(ChunkNames.of(id)), executor));
     }
 
     /** Whether stored chunks are corrupt or missing. No other failure counts as disk damage. */

@@ -3,6 +3,7 @@ package io.ringfence.internal.replica;
 import io.ringfence.SnapshotFailure;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.effects.StateUnavailable;
 
 /** Describes failed snapshots for operators: the consequence, the cause, and what to do. */
 final class SnapshotFailures {
@@ -56,6 +57,10 @@ final class SnapshotFailures {
     private static String advice(Throwable cause) {
         if (cause instanceof ChunkFailure) {
             return "Check the replica's database and its disk, and then take a snapshot";
+        }
+        if (cause instanceof StateUnavailable) {
+            return "Check the disk of the data directory and its free space, and then take a"
+                       + " snapshot";
         }
         if (cause instanceof OutOfMemoryError) return "Give the JVM more heap (-Xmx)";
         return CORRECT;

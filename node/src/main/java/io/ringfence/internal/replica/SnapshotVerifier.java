@@ -1,6 +1,8 @@
 package io.ringfence.internal.replica;
 
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import java.util.Iterator;
 import java.util.concurrent.CancellationException;
@@ -56,6 +58,12 @@ final class SnapshotVerifier {
      * the codec threw, or {@link Unverifiable}.
      */
     <S> Coverage verify(SnapshotContent<S> content) {
+        if (content.state() instanceof EntityMap state
+                && state.source() instanceof EntityFiles files) {
+            // The pages are never decoded, so the digest shows that they are those of the state.
+            files.prepare(state, readers.get(), head(content), cancelled);
+            return Coverage.WHOLE;
+        }
         SnapshotCodec<S> codec = content.codec();
         Consumer<Iterator<byte[]>> whole = records -> codec.verify(content.state(), records);
         if (overridesVerify(codec)) {
@@ -118,8 +126,12 @@ final class SnapshotVerifier {
         }
     }
 
+    private static Consumer<SnapshotReader> head(SnapshotContent<?> content) {
+        return reader -> reader.verifyHead(content.sessions(), content.effects());
+    }
+
     private void read(SnapshotContent<?> content, Consumer<Iterator<byte[]>> state) {
-        read(reader -> reader.verifyHead(content.sessions(), content.effects()), state);
+        read(head(content), state);
     }
 
     private void read(Consumer<SnapshotReader> sessions, Consumer<Iterator<byte[]>> state) {

@@ -10,6 +10,7 @@ import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.ReplicaMessage;
+import io.ringfence.persistence.ChunkNames;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
@@ -47,6 +48,9 @@ final class Snapshots {
     /** Local chunk reads. They go through the rules, so that the snapshot is pinned meanwhile. */
     private final Map<Part, CompletableFuture<Payload>> readers = new ConcurrentHashMap<>();
 
+    /** The newest snapshot when the entity files were last told. */
+    private Optional<SnapshotId> followed = Optional.empty();
+
     private record Part(SnapshotId snapshot, int chunk) {}
 
     Snapshots(
@@ -74,6 +78,18 @@ final class Snapshots {
         Duration pause =
                 Duration.ofMillis(Math.floorMod(shared.clock().tick().chance(), spanMillis));
         context.scheduleOnce(pause, context.getSelf(), new ReplicaMessage.SnapshotDue());
+    }
+
+    /** Called after each decision, and before its actions. */
+    void onPersisted(ReplicaState state) {
+        if (shared.entityFiles().isEmpty()) return;
+        if (!state.snapshot().map(Snapshot::id).equals(followed)) follow(state);
+    }
+
+    /** The entity files switch only to a snapshot that the journal names. */
+    void follow(ReplicaState state) {
+        followed = state.snapshot().map(Snapshot::id);
+        shared.entityFiles().ifPresent(files -> files.follow(followed.map(ChunkNames::of)));
     }
 
     /** Registers a local reader, and returns the request that fetches its chunk. */
@@ -130,7 +146,8 @@ final class Snapshots {
     /**
      * A received snapshot replaces the replica's own snapshots and log, so it is decoded first. One
      * of a later version is not decoded: the replica stores it, and its state machine halts.
-     * Neither is one with a shape for which this release is refused.
+     * Neither is one with a shape for which this release is refused, nor one of entities, which
+     * stay encoded.
      */
     private void check(ReplicaState state, Snapshot snapshot) {
         LogPosition at = snapshot.position();
@@ -139,7 +156,9 @@ final class Snapshots {
                 at.version() > version
                         || at.format() > Feature.HIGHEST_FORMAT
                         || !shared.types().reads(at.shape());
-        if (later || state.snapshots().ids().contains(snapshot.id())) {
+        if (later
+                || shared.entityFiles().isPresent()
+                || state.snapshots().ids().contains(snapshot.id())) {
             chunks.check(snapshot);
             return;
         }

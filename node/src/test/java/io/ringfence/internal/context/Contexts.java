@@ -59,6 +59,7 @@ public final class Contexts {
                 decisions,
                 new MemoryBudget(tree.budgetBytes(), () -> 1),
                 false,
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -18,6 +18,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -38,6 +39,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
     private final Deque<CompletionStage<Payload>> ahead = new ArrayDeque<>();
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private ChunkFailure failure;
+    private Consumer<ByteBuffer> copy = bytes -> {};
     // Null until the sessions are read.
     private Sessions sessions;
     private PendingEffects effects = PendingEffects.NONE;
@@ -128,6 +130,20 @@ public final class SnapshotReader implements Iterator<byte[]> {
         }
     }
 
+    public ChunkedSnapshot snapshot() {
+        return snapshot;
+    }
+
+    /** Passes each further chunk to the consumer too, before its records are returned. */
+    public void copyTo(Consumer<ByteBuffer> chunks) {
+        copy = chunks;
+    }
+
+    /** The offset in the snapshot's bytes at which the last record has ended. */
+    public long position() {
+        return snapshot.bytes() - left;
+    }
+
     /** Throws the failure of the chunk store again, if there was one. */
     public void throwIfFailed() {
         if (failure != null) throw failure;
@@ -202,6 +218,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
         digest.update(bytes.duplicate());
         taken++;
         if (taken == snapshot.chunks()) checkComplete();
+        copy.accept(bytes.duplicate());
         return bytes;
     }
 
@@ -212,7 +229,8 @@ public final class SnapshotReader implements Iterator<byte[]> {
         }
     }
 
-    private static <T> T await(CompletionStage<T> stage) {
+    /** Waits for an operation of a chunk store, and throws its {@link ChunkFailure}. */
+    public static <T> T await(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().join();
         } catch (CompletionException e) {

@@ -1,31 +1,32 @@
 package io.ringfence.entity.internal.store;
 
 import io.ringfence.api.SnapshotCodec;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 
-/** Writes two records for each entity: its id, and its value. */
+/** Converts entities to {@link EntityPages}, and back. It creates no file. */
 public final class EntitySnapshots implements SnapshotCodec<EntityMap> {
     @Override
     public Iterator<byte[]> encode(EntityMap state) {
-        List<byte[]> records = new ArrayList<>();
-        state.from("")
-                .forEachRemaining(
-                        each -> {
-                            records.add(each.getKey().getBytes(StandardCharsets.UTF_8));
-                            records.add(each.getValue());
-                        });
-        return records.iterator();
+        return state.records();
+    }
+
+    /** Decodes into the heap. A replica copies the records into a file instead. */
+    @Override
+    public EntityMap decode(Iterator<byte[]> records) {
+        long count = EntityPages.count(records);
+        EntityMap all = EntityMap.empty();
+        EntityPages.Cursor each = new EntityPages.Cursor();
+        while (records.hasNext()) {
+            byte[] page = records.next();
+            for (each.open(page, page.length); each.isValid(); each.advance()) {
+                all = all.with(each.id(), each.value());
+            }
+        }
+        return all.counting(count);
     }
 
     @Override
-    public EntityMap decode(Iterator<byte[]> records) {
-        EntityMap state = EntityMap.empty();
-        while (records.hasNext()) {
-            state = state.with(new String(records.next(), StandardCharsets.UTF_8), records.next());
-        }
-        return state;
+    public void verify(EntityMap state, Iterator<byte[]> records) {
+        if (!state.has(records)) throw new IllegalArgumentException("the entities differ");
     }
 }
