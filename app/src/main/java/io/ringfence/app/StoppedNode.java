@@ -6,6 +6,7 @@ import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.internal.partition.StoredTable;
 import io.ringfence.internal.replica.StoppedReplica;
+import io.ringfence.internal.store.EntityDirectory;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.BorrowedPostgres;
 import io.ringfence.persistence.ChunkFailure;

@@ -60,7 +60,7 @@ final class SnapshotFailures {
         }
         if (cause instanceof StateUnavailable) {
             return "Check the disk of the data directory and its free space, and then take a"
-                       + " snapshot";
+                    + " snapshot";
         }
         if (cause instanceof OutOfMemoryError) return "Give the JVM more heap (-Xmx)";
         return CORRECT;

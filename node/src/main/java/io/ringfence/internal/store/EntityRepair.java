@@ -144,7 +144,7 @@ public final class EntityRepair {
     private void warnOfDamage(IOException damage) {
         LOG.warn(
                 "an entity file is damaged, and is rebuilt from its snapshot. Check the disk of {}:"
-                    + " {}",
+                        + " {}",
                 files.directory(),
                 damage.toString());
     }
@@ -185,7 +185,7 @@ public final class EntityRepair {
             file.verify();
             LOG.warn(
                     "a snapshot is damaged, and is repaired from its entity file. Check the"
-                        + " database's disk: {}",
+                            + " database's disk: {}",
                     damage.getMessage());
             for (int number = 0; number < file.snapshot().chunks(); number++)
                 mendChunk(file, number);
