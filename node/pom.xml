@@ -153,6 +153,8 @@
                         </goals>
                         <configuration>
                             <includes>
+                                <include>io/ringfence/entities/Shop*.class</include>
+                                <include>io/ringfence/internal/Contexts.class</include>
                                 <include>io/ringfence/persistence/**</include>
                                 <include>io/ringfence/CapturedLog.class</include>
                                 <include>io/ringfence/Disk*.class</include>
