@@ -16,13 +16,17 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.entities.Shop;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.http.Chromium;
 import io.ringfence.http.OperatorHttp;
+import io.ringfence.internal.ReplicaFiles;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.PlacementMachine;
+import io.ringfence.internal.store.EntityFiles;
+import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import java.io.IOException;
@@ -40,11 +44,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The inspector of a group of entities, through its routes, its commands and the status page. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EntityInspectorTest {
     private static final Group<?, ?, ?> SHOP =
             Shop.group().withPartitions(3).withVoters("r1", "r2");
@@ -201,18 +208,68 @@ class EntityInspectorTest {
 
     @Test
     void aWaitingMessageIsShownWithItsSenderAndItsReceiver() {
+        String far =
+                Stream.of("a", "b", "c", "d")
+                        .filter(
+                                key ->
+                                        Partition.of("stock/" + key, 3)
+                                                != Partition.of("order/paused", 3))
+                        .findFirst()
+                        .orElseThrow();
         long pause = changeTable(new PlacementChange.Pause()).pause();
         try {
             await(() -> assertThat(partitions(0).view().isQuiet(pause)).isTrue());
-            submit(new Order.Place("paused", "rare", 1));
+            submit(new Order.Place("paused", far, 1));
 
-            for (JsonNode each : List.of(entity("order", "paused"), entity("stock", "rare"))) {
+            for (JsonNode each : List.of(entity("order", "paused"), entity("stock", far))) {
                 assertThat(each.path("messages").findValuesAsText("entity"))
-                        .containsExactly("stock/rare");
+                        .containsExactly("stock/" + far);
             }
         } finally {
             changeTable(new PlacementChange.Resume(pause));
         }
+        // The stock refuses without an event.
+        await(
+                () ->
+                        assertThat(entity("stock", far).findValuesAsText("commandType"))
+                                .containsExactly("Take"));
+    }
+
+    /** Runs last, because the snapshot may remove entries from the log. */
+    @Test
+    @org.junit.jupiter.api.Order(Integer.MAX_VALUE)
+    void idleEntitiesAreReadFromTheDiskAndAFailedReadIsUnavailable() {
+        int partition = Partition.of("stock/u", 3);
+        List<EntityFiles> files =
+                Stream.of(0, 1)
+                        .map(
+                                node ->
+                                        ReplicaFiles.of(
+                                                partitions(node).replica(partition).orElseThrow()))
+                        .toList();
+        files.forEach(each -> each.limitHeap(0));
+        done(HOSTS.get(0).entities(Stock.class).submit(new Stock.Add("u", 1), TIMEOUT));
+        done(partitions(0).mark(partition, TIMEOUT));
+        await(() -> assertThat(files).allMatch(each -> each.current() != null));
+        files.forEach(
+                each ->
+                        each.beforeRead(
+                                () -> {
+                                    throw new StateUnavailable("a bad sector");
+                                }));
+
+        for (String path :
+                List.of(
+                        "/v1/inspect/entity?kind=stock&key=u",
+                        "/v1/inspect/state?path=/stock/u",
+                        "/groups/shop-" + partition + "/v1/inspect/state?path=/stock/u")) {
+            assertThat(get(503, path).path("detail").asText()).contains("a bad sector");
+        }
+
+        files.forEach(each -> each.beforeRead(() -> {}));
+        assertThat(entity("stock", "u").path("state").asInt()).isEqualTo(8);
+        assertThat(paged("/v1/inspect/entities?kind=stock&prefix=t/&limit=3", "key"))
+                .isEqualTo(ARTICLES);
     }
 
     private static NodePartitions<?, ?> partitions(int node) {

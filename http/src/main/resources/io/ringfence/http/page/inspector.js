@@ -209,7 +209,7 @@ function showPage(page, text, said) {
   const all = total === undefined ? "" : " of " + many(total, ...view.unit);
   const shown = page.entity ? many(rows.length, "recent entry", "recent entries") : count(rows.length);
   setText("inspected", said + (text.trim() ? "Found " : "Showing ") + shown + all
-    + (page.at ? ", after entry " + page.at : "") + "."
+    + (page.at ? (page.entity ? ", up to entry " : ", after entry ") + page.at : "") + "."
     + byText(unanswered).map(text => " The result lacks " + text).join(""));
   if (unanswered.size) byId("inspected").className = "bad";
   const actions = byId("actions");

@@ -43,20 +43,15 @@ record EntityJson(EntityMachine machine) {
                 && owner(decided).filter(id::equals).isPresent();
     }
 
-    /** The log has no commands, so an entry that changes nothing does not name its entity. */
+    /** Empty for an entry that changes nothing, if its leader's inspector was off. */
     private Optional<String> owner(Content.Decided decided) {
         if (!decided.events().isEmpty()) return Optional.of(event(decided.events().get(0)).id());
+        int slash = decided.commandType().indexOf('/');
+        if (slash >= 0) return Optional.of(decided.commandType().substring(slash + 1));
         EntryEffects effects = decided.effects();
         return effects.fired()
                 .or(() -> effects.scheduled().stream().findFirst().map(timer -> timer.key()))
-                .map(EntityIds::ownerOf)
-                .or(
-                        () ->
-                                effects.sent().stream()
-                                        .filter(each -> each.failure().isPresent())
-                                        .findFirst()
-                                        .flatMap(
-                                                parked -> idOf(parked.outbox(), parked.command())));
+                .map(EntityIds::ownerOf);
     }
 
     /** The entity that has published an event, or that a message is for. */

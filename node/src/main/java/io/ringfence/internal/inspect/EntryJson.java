@@ -67,7 +67,9 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
         } else if (entry.content() instanceof Content.Decided c && !isReceipt(c)) {
             json.put("kind", kind(c.effects()));
             entities.ifPresent(all -> all.addOwner(json, c));
-            if (!c.commandType().isEmpty()) json.put("commandType", c.commandType());
+            if (!c.commandType().isEmpty()) {
+                json.put("commandType", c.commandType().split("/", 2)[0]);
+            }
             if (c.reply().size() > 0 && !isMessage(c.effects())) {
                 json.set(
                         "reply", new ValueJson().decoded(c.reply(), unwrapped(codec::decodeReply)));

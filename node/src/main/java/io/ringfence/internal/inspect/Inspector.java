@@ -95,13 +95,13 @@ public final class Inspector {
         return json.entities().isPresent();
     }
 
-    private EntityPages entities() {
+    private EntityListings entities() {
         return entities(shared.published().state().orElseThrow(Inspector::recovering));
     }
 
-    private EntityPages entities(PublishedState.AppliedState applied) {
+    private EntityListings entities(PublishedState.AppliedState applied) {
         Log log = shared.published().replica().orElseThrow(Inspector::recovering).state().log();
-        return new EntityPages(json, applied, pending(), log);
+        return new EntityListings(json, applied, pending(), log);
     }
 
     /** The applied entries that the log still holds, the newest first. {@code from} is an index. */

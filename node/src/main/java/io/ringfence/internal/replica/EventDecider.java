@@ -82,7 +82,21 @@ record EventDecider<S, C>(
         }
         EncodedDecision<S> decision = decide(inFormat, state, decoded, command, version);
         boolean named = shared.groupSettings().inspector() && decoded != null;
-        return named ? decision.withCommandType(ValueText.typeOf(decoded)) : decision;
+        return named ? decision.withCommandType(nameOf(decoded, decision)) : decision;
+    }
+
+    /**
+     * Only events name their entity, so a decision without any adds a slash and the entity's id.
+     */
+    private String nameOf(C command, EncodedDecision<S> decision) {
+        String type = ValueText.typeOf(command);
+        if (!decision.events().isEmpty() || shared.entityFiles().isEmpty()) return type;
+        try {
+            return type + "/" + machine.key(command);
+        } catch (Throwable e) {
+            // The decision has failed in the same way, and reports it.
+            return type;
+        }
     }
 
     private EncodedDecision<S> decide(

@@ -53,7 +53,8 @@ public sealed interface Content {
      *     this entry has neither events nor a reply
      * @param effects on the timers and the outboxes
      * @param metadata of the command
-     * @param commandType for the inspector; empty unless the leader's node has it turned on
+     * @param commandType for the inspector; empty unless the leader's node has it turned on. For an
+     *     entity's decision without events it is {@code TYPE/KIND/KEY}
      */
     record Decided(
             List<Payload> events,

@@ -30,7 +30,7 @@ import java.util.stream.StreamSupport;
  * Reads the entities of one replica for one inspection. It may wait for the disk, and throws {@link
  * io.ringfence.protocol.effects.StateUnavailable} if a read fails.
  */
-record EntityPages(
+record EntityListings(
         EntryJson json, PublishedState.AppliedState applied, PendingEffects pending, Log log) {
     /** The entities whose ids start with the listing's name. It reads one more than it examines. */
     ObjectNode keys(Listing listing, Page page) {
