@@ -42,6 +42,7 @@ import io.ringfence.internal.message.LeaderMessage.Wake;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
+import io.ringfence.internal.replica.ReadAhead;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.LeaderId;
@@ -111,6 +112,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
     private final Drain drain = new Drain();
     private final LeaderTicks ticks;
     private final Pacing pacing;
+    private final Runnable tellLoaded;
     private final ClockMonitor clocks;
 
     /** {@code resigned} is the leader that stepped down in favour of this one, if any. */
@@ -167,6 +169,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         this.pacing =
                 new Pacing(
                         Turns.of(context.getSystem()), () -> self.tell(new LeaderMessage.Turn()));
+        this.tellLoaded = () -> self.tell(new LeaderMessage.EntitiesLoaded());
         this.clocks = new ClockMonitor(shared.group());
         context.getSelf().tell(new Wake());
         context.watch(localReplica);
@@ -179,6 +182,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 .onMessage(Answered.class, m -> decide(m.answer()))
                 .onMessage(Results.class, this::onResults)
                 .onMessage(LeaderMessage.Turn.class, m -> decide(pacing.onTurn()))
+                .onMessage(LeaderMessage.EntitiesLoaded.class, m -> onEntitiesLoaded())
                 .onMessage(Request.class, this::onRequest)
                 .onMessage(QueryAnswered.class, this::onQueryAnswered)
                 .onMessage(Batch.class, this::onBatch)
@@ -222,6 +226,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         if (steppingDown && !drain.started()) drain();
         ticks.afterStep(state, drain.started());
         pacing.afterStep(state);
+        ReadAhead.afterStep(state, tellLoaded);
         return flushOrStop();
     }
 
@@ -417,6 +422,12 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         String reason = drain.started() ? HANDS_OVER : ServingText.of(state.serving());
         responses.add(caller, new Outcome.Rejected<>(new Rejection.NotServing(reason)));
         return flushOrStop();
+    }
+
+    /** Any step resumes the deferred requests, but a tick would first send a bare commit index. */
+    private Behavior<LeaderMessage> onEntitiesLoaded() {
+        return decide(
+                LeaderRules.holdsRequests(state) ? shared.clock().tick() : new Local.Release());
     }
 
     private Behavior<LeaderMessage> onResults(Results m) {

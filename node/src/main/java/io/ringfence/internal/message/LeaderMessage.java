@@ -65,6 +65,9 @@ public interface LeaderMessage {
     /** The leader may append the requests that it holds. */
     record Turn() implements LeaderMessage {}
 
+    /** Entities that commands or timers wait for were read from disk. */
+    record EntitiesLoaded() implements LeaderMessage {}
+
     record MembershipChanged() implements LeaderMessage {}
 
     /** The current cluster state. */

@@ -64,6 +64,9 @@ public interface ReplicaMessage {
         }
     }
 
+    /** Entities that queries wait for were read from disk. */
+    record EntitiesLoaded() implements ToMachine {}
+
     /** The outcome of a command that reserves something for the leader on this node. */
     record Reserved(RouterMessage.Settled settled) implements ToMachine {}
 

@@ -62,6 +62,7 @@ final class Applier<S, C, R> {
 
     private final PriorityQueue<ReplicaMessage.RunQuery> queries =
             new PriorityQueue<>(Comparator.comparing(ReplicaMessage.RunQuery::at));
+    private final WaitingQueries loading;
     private final LeaderReservations<S, C, R> reservations;
     private final LocalLeaderRequests leaderRequests;
 
@@ -78,6 +79,9 @@ final class Applier<S, C, R> {
         this.machine = machine;
         this.chunks = chunks;
         this.replica = replica;
+        this.loading =
+                new WaitingQueries(
+                        this::answer, () -> replica.tell(new ReplicaMessage.EntitiesLoaded()));
         this.taker = new SnapshotTaker(chunks, replica, metrics);
         leaderRequests.results().ifPresent(reservations::startEpoch);
     }
@@ -99,6 +103,7 @@ final class Applier<S, C, R> {
         waiting = Optional.empty();
         machine = machine.reset();
         queries.addAll(reservations.release());
+        queries.addAll(loading.release());
     }
 
     /**
@@ -212,6 +217,7 @@ final class Applier<S, C, R> {
     /** Runs at once and in order, so that a read never uses an earlier epoch's reservation. */
     void handle(ReplicaMessage.ToMachine command) {
         if (command instanceof ReplicaMessage.RunQuery m) run(m);
+        else if (command instanceof ReplicaMessage.EntitiesLoaded) answerQueries();
         else if (command instanceof ReplicaMessage.ReportResults m) report(m);
         else if (command instanceof ReplicaMessage.Reserved m) onReserved(m.settled());
         else if (command instanceof ReplicaMessage.HandOverState m) {
@@ -329,21 +335,26 @@ final class Applier<S, C, R> {
         if (waiting.isPresent()) return;
         if (halted.isPresent()) rejectQueries(halted.get());
         while (!queries.isEmpty() && !queries.peek().at().isAfter(applied().index())) {
-            ReplicaMessage.RunQuery next = queries.poll();
-            metrics.calls().enter("query");
-            try {
-                reservations
-                        .answer(next, machine)
-                        .ifPresent(outcome -> LeaderReservations.respond(next, outcome));
-            } finally {
-                metrics.calls().exit();
-            }
+            loading.add(queries.poll(), machine);
+        }
+        loading.proceed(machine);
+    }
+
+    private void answer(ReplicaMessage.RunQuery query) {
+        metrics.calls().enter("query");
+        try {
+            reservations
+                    .answer(query, machine)
+                    .ifPresent(outcome -> LeaderReservations.respond(query, outcome));
+        } finally {
+            metrics.calls().exit();
         }
     }
 
     /** A halted replica's state grows ever more stale, and must not pass for a recent one. */
     private void rejectQueries(String reason) {
         Outcome<Payload> refused = new Outcome.Rejected<>(new Rejection.NotServing(reason));
+        queries.addAll(loading.release());
         queries.forEach(query -> LeaderReservations.respond(query, refused));
         queries.clear();
     }

@@ -7,6 +7,7 @@ import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.api.internal.values.ValueText;
+import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.internal.context.DeclaredGrowth;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.GroupContext;
@@ -18,6 +19,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
@@ -30,12 +32,13 @@ import java.util.Optional;
 /**
  * Runs an event-sourced state machine's command handler on the leader's thread. Anything that it
  * throws rejects the command, even a JVM error: the state is immutable, and no replica repeats the
- * decision.
+ * decision. Only {@link StateUnavailable} passes through, and restarts the leader.
  *
  * @param bytesMax the maximum total size of one command's events, effects and reply
  * @param stepsMillis the sum of all clock steps before the entries that it decides
  * @param origin drawn by each leader, so even a copy of all disks gives its new events other keys
  * @param types what the other nodes can read
+ * @param reads present for entities
  */
 record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine,
@@ -44,7 +47,8 @@ record EventDecider<S, C>(
         GroupContext shared,
         long stepsMillis,
         long origin,
-        TypeLimits types)
+        TypeLimits types,
+        Optional<ReadAhead<C>> reads)
         implements DecidingState.Decider<S> {
     private static final SecureRandom ORIGINS = new SecureRandom();
 
@@ -61,16 +65,27 @@ record EventDecider<S, C>(
                 shared,
                 stepsMillis,
                 ORIGINS.nextLong() | 1,
-                shared.types().limits(TypeReaders.NONE));
+                shared.types().limits(TypeReaders.NONE),
+                ReadAhead.of(machine, shared));
+    }
+
+    @Override
+    public boolean isLoaded(S state, Payload command, int format) {
+        return reads.isEmpty() || reads.get().isLoaded(state, command, format);
+    }
+
+    @Override
+    public boolean isLoaded(S state, ScheduledTimer timer) {
+        return reads.isEmpty() || reads.get().isLoaded(state, timer);
     }
 
     @Override
     public EncodedDecision<S> decide(S state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
         EventSourcedMachine<S, C, ?, ?> inFormat = machine.in(format);
-        C decoded;
+        C decoded = reads.isEmpty() ? null : reads.get().take(payload).orElse(null);
         try {
-            decoded = inFormat.codec().decodeCommand(payload.toByteArray());
+            if (decoded == null) decoded = inFormat.codec().decodeCommand(payload.toByteArray());
         } catch (Throwable e) {
             Optional<String> early =
                     MachineFormats.isJson(inFormat.codec())
@@ -120,6 +135,8 @@ record EventDecider<S, C>(
                                                     context,
                                                     command,
                                                     shared.decisions().guard())));
+        } catch (StateUnavailable e) {
+            throw e;
         } catch (EventSourcedMachine.EncodingFailure e) {
             errors().log("encoding a decision", e);
             return EncodedDecision.refused(FailureText.of(e), state);
@@ -147,6 +164,8 @@ record EventDecider<S, C>(
                                     context(id, stampMillis, version, Metadata.NONE),
                                     key,
                                     shared.decisions().guard()));
+        } catch (StateUnavailable e) {
+            throw e;
         } catch (Throwable e) {
             errors().log("deciding on a timer", e);
             return EncodedDecision.refused(FailureText.of(e), state);
@@ -172,7 +191,10 @@ record EventDecider<S, C>(
 
     @Override
     public Growth growth(S before, S after) {
-        return StateComparison.of(before, after);
+        if (!(after instanceof EntityMap entities)) return StateComparison.of(before, after);
+        long bytes = entities.growthBytes((EntityMap) before);
+        if (bytes == 0) return Growth.NONE;
+        return bytes > 0 ? Growth.GROWS : Growth.SHRINKS;
     }
 
     private Context context(EntryId id, long stampMillis, int version, Metadata metadata) {
@@ -181,7 +203,8 @@ record EventDecider<S, C>(
 
     @Override
     public EventDecider<S, C> afterSteps(long sumMillis) {
-        return new EventDecider<>(machine, bytesMax, metrics, shared, sumMillis, origin, types);
+        return new EventDecider<>(
+                machine, bytesMax, metrics, shared, sumMillis, origin, types, reads);
     }
 
     @Override
@@ -194,7 +217,8 @@ record EventDecider<S, C>(
                 shared,
                 stepsMillis,
                 origin,
-                shared.types().limits(readers));
+                shared.types().limits(readers),
+                reads);
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.MachineErrors;
+import io.ringfence.internal.message.ReplicaMessage.RunQuery;
 import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.protocol.Digest;
@@ -29,6 +30,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -38,6 +40,7 @@ import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Sessions;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -59,6 +62,7 @@ public final class Machine<S, C, R> {
     private final GroupContext shared;
     private final MachineCalls calls;
     private final AppliedDigest appliedDigest = new AppliedDigest();
+    private final Optional<ReadAhead<C>> reads;
     private S state;
     private Sessions sessions = Sessions.NONE;
     private PendingEffects effects = PendingEffects.NONE;
@@ -92,6 +96,7 @@ public final class Machine<S, C, R> {
                 shared.entityFiles()
                         .map(files -> asState(EntityMap.over(files, 0)))
                         .orElseGet(stateMachine::empty);
+        this.reads = ReadAhead.of(stateMachine, shared);
         useFormat(JsonFormat.FIRST, TypeShape.NONE);
     }
 
@@ -206,6 +211,10 @@ public final class Machine<S, C, R> {
     /** A placement table has the version of the application. */
     private int knownVersion() {
         return Math.max(stateMachine.version(), shared.types().version());
+    }
+
+    GroupContext shared() {
+        return shared;
     }
 
     GroupTypes types() {
@@ -492,6 +501,21 @@ public final class Machine<S, C, R> {
         return replies.outcome(reply);
     }
 
+    /** See {@link ReadAhead#isLoaded}. */
+    boolean isLoaded(Payload query) {
+        return reads.isEmpty() || reads.get().isLoaded(state, query, format);
+    }
+
+    /** Loads the entities of the waiting queries. Another thread then calls {@code onLoaded}. */
+    void readAhead(Collection<RunQuery> waiting, Runnable onLoaded) {
+        if (reads.isEmpty() || !reads.get().needsBatch(waiting.size())) return;
+        reads.get()
+                .load(
+                        state,
+                        reads.get().ids(waiting.stream().map(RunQuery::query), format),
+                        onLoaded);
+    }
+
     /** Runs a query on the current state. */
     Outcome<Payload> query(Payload query) {
         return answer(query, (now, asked) -> Optional.of(callQuery(now, asked))).orElseThrow();
@@ -509,9 +533,9 @@ public final class Machine<S, C, R> {
 
     /** Runs a query with a custom handler; empty if the handler has no result yet. */
     Optional<Outcome<Payload>> answer(Payload query, BiFunction<S, C, Optional<R>> handler) {
-        C decoded;
+        C decoded = reads.isEmpty() ? null : reads.get().take(query).orElse(null);
         try {
-            decoded = codec().decodeCommand(query.toByteArray());
+            if (decoded == null) decoded = codec().decodeCommand(query.toByteArray());
         } catch (Throwable e) {
             return Optional.of(
                     TypeGate.unknownName(e)
@@ -530,6 +554,8 @@ public final class Machine<S, C, R> {
         }
         try {
             return handler.apply(state, decoded).map(this::answer);
+        } catch (StateUnavailable e) {
+            return Optional.of(unavailable(e));
         } catch (Throwable e) {
             return Optional.of(new Outcome.Rejected<>(rejection("answering a query", e)));
         }
@@ -539,6 +565,10 @@ public final class Machine<S, C, R> {
         return types().unreadableReply(result)
                 .map(Machine::awaitingUpgrade)
                 .orElseGet(() -> replies.answer(result, applied));
+    }
+
+    static Outcome<Payload> unavailable(StateUnavailable e) {
+        return new Outcome.Rejected<>(new Rejection.NotServing(e.getMessage()));
     }
 
     private static Outcome<Payload> awaitingUpgrade(String why) {

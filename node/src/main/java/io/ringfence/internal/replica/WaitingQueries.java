@@ -1,0 +1,66 @@
+package io.ringfence.internal.replica;
+
+import io.ringfence.api.internal.client.WaitingBytes;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.memory.MemoryBudget.Buffer;
+import io.ringfence.internal.message.ReplicaMessage.RunQuery;
+import io.ringfence.protocol.effects.StateUnavailable;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/** The queries that a replica could answer if their entities were loaded, in order. */
+final class WaitingQueries {
+    private final Queue<RunQuery> waiting = new ArrayDeque<>();
+    private final Consumer<RunQuery> answer;
+    private final Runnable onLoaded;
+    private long bytes;
+
+    /** {@code onLoaded} has the replica call {@link #proceed}. */
+    WaitingQueries(Consumer<RunQuery> answer, Runnable onLoaded) {
+        this.answer = answer;
+        this.onLoaded = onLoaded;
+    }
+
+    /** Answers at once if nothing has to be read. */
+    void add(RunQuery query, Machine<?, ?, ?> machine) {
+        if (waiting.isEmpty() && tryAnswer(query, machine)) return;
+        GroupContext shared = machine.shared();
+        if (bytes < shared.budget().bytes(Buffer.READS)) {
+            waiting.add(query);
+            bytes += WaitingBytes.of(query.query());
+        } else {
+            long retryMillis = shared.settings().tick().toMillis();
+            LeaderReservations.respond(
+                    query,
+                    WaitingBytes.overloaded("reads from disk", waiting.size(), bytes, retryMillis));
+        }
+    }
+
+    /** Answers the queries that are loaded, and reads ahead for the others. */
+    void proceed(Machine<?, ?, ?> machine) {
+        while (!waiting.isEmpty() && tryAnswer(waiting.peek(), machine)) {
+            bytes -= WaitingBytes.of(waiting.remove().query());
+        }
+        machine.readAhead(waiting, onLoaded);
+    }
+
+    private boolean tryAnswer(RunQuery query, Machine<?, ?, ?> machine) {
+        try {
+            if (!machine.isLoaded(query.query())) return false;
+            answer.accept(query);
+        } catch (StateUnavailable e) {
+            LeaderReservations.respond(query, Machine.unavailable(e));
+        }
+        return true;
+    }
+
+    /** Removes and returns all queries, when the state is reset. */
+    List<RunQuery> release() {
+        List<RunQuery> released = List.copyOf(waiting);
+        waiting.clear();
+        bytes = 0;
+        return released;
+    }
+}

@@ -1,0 +1,92 @@
+package io.ringfence.internal.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.entities.Shop;
+import io.ringfence.entity.internal.EntityEvent;
+import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.entity.internal.EntityQuery;
+import io.ringfence.entity.internal.EntityReply;
+import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.internal.context.Contexts;
+import io.ringfence.internal.metrics.GroupMetrics;
+import io.ringfence.internal.store.EntityDirectory;
+import io.ringfence.internal.store.EntityFiles;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.StateUnavailable;
+import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.Growth;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the leader and the replica make of a state whose file is gone, and of its growth. */
+class EntityDecisionsTest {
+    private static final int FORMAT = Feature.HIGHEST_FORMAT;
+    private static final EntryId AT = EntryId.of(1, 1);
+
+    private final EventSourcedMachine<EntityMap, Object, EntityEvent, EntityReply> shop =
+            new EventSourcedMachine<>(
+                    EntityMachine.of(List.of(new Shop.Stock(), new Shop.Order())));
+    private final EventDecider<EntityMap, Object> decider =
+            new EventDecider<>(shop, 1_000, GroupMetrics.none().replica(), Contexts.of(shop), 0);
+    private EntityMap withoutFile;
+
+    @BeforeEach
+    void loseTheFile(@TempDir Path empty) {
+        withoutFile =
+                EntityMap.over(
+                        new EntityFiles(new EntityDirectory(empty), () -> 0, Runnable::run), 1);
+    }
+
+    private Payload encoded(Object request) {
+        return Payload.wrap(shop.codec().encodeCommand(request));
+    }
+
+    private EntityMap after(EntityMap state, Object command) {
+        Entry entry = Entry.of(AT, 0, new Content.Command(encoded(command)));
+        return decider.decide(state, entry, 1, FORMAT).after();
+    }
+
+    @Test
+    void aFailedReadIsNoDecision() {
+        assertThatThrownBy(() -> after(withoutFile, new Shop.Stock.Add("tea", 1)))
+                .isInstanceOf(StateUnavailable.class);
+        assertThatThrownBy(() -> decider.onTimer(withoutFile, "order/1#expiry", AT, 0, 1, FORMAT))
+                .isInstanceOf(StateUnavailable.class);
+    }
+
+    @Test
+    void aQueryWhoseReadFailsIsNotServed() {
+        var machine = new MachineDriver<>(shop, FORMAT).machine();
+
+        var outcome =
+                machine.answer(
+                        encoded(new EntityQuery.Read("stock/tea")),
+                        (state, query) -> Optional.of(machine.callQuery(withoutFile, query)));
+
+        assertThat(((Outcome.Rejected<Payload>) outcome.orElseThrow()).rejection())
+                .isInstanceOf(Rejection.NotServing.class);
+    }
+
+    @Test
+    void growthFollowsTheEncodedSize() {
+        EntityMap placed = after(shop.empty(), new Shop.Order.Place("1", "tea", 1));
+        EntityMap filled = after(placed, new Shop.Order.Move("1", Shop.Order.Status.FILLED));
+        EntityMap closed = after(filled, new Shop.Order.Close("1"));
+
+        assertThat(decider.growth(shop.empty(), placed)).isEqualTo(Growth.GROWS);
+        assertThat(decider.growth(placed, filled)).isEqualTo(Growth.NONE);
+        assertThat(decider.growth(filled, closed)).isEqualTo(Growth.SHRINKS);
+    }
+}
