@@ -4,6 +4,7 @@ import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
@@ -12,7 +13,6 @@ import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.entities.Shop;
-import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.Contexts;
@@ -71,8 +71,6 @@ class EntityStorageTest {
     }
 
     private void aRestartKeepsTheFileAndRepairsTheSnapshotFromIt() throws Exception {
-        done(host.entities(Order.class).submit(new Order.Expire("o1", 3_600_000), TIMEOUT));
-        snapshot();
         addToAll();
         host.close();
         Path file = file();
@@ -87,9 +85,13 @@ class EntityStorageTest {
         assertThat(Files.getLastModifiedTime(file)).isEqualTo(written);
     }
 
+    /** Spares the small snapshot of the placement table. */
     private int damageChunks() throws IOException {
         try (Stream<Path> all = Files.walk(data.resolve("postgres/ringfence_chunks"))) {
-            List<Path> chunks = all.filter(Files::isRegularFile).toList();
+            List<Path> chunks =
+                    all.filter(Files::isRegularFile)
+                            .filter(chunk -> chunk.toFile().length() > ARTICLES * 100)
+                            .toList();
             for (Path chunk : chunks) Files.write(chunk, new byte[(int) Files.size(chunk)]);
             return chunks.size();
         }
@@ -148,6 +150,7 @@ class EntityStorageTest {
         addToAll();
 
         try (ReplicaHost<?, ?> second = start("r2", root.resolve("r2"))) {
+            online("member", "add", "r2");
             waiting.await(() -> online("drain", "r1"));
             waiting.await(() -> assertThat(directory()).doesNotExist());
             assertThat(done(second.entities(Stock.class).state(article(0), TIMEOUT)))
@@ -157,8 +160,9 @@ class EntityStorageTest {
     }
 
     private ReplicaHost<?, ?> start(String node, Path directory) throws InterruptedException {
+        Config joining = ConfigFactory.parseString("ringfence.join = " + !node.equals("r1"));
         return ReplicaSetup.of(group, directory)
-                .withOverrides(TestSettings.PARTITIONS)
+                .withOverrides(joining.withFallback(TestSettings.PARTITIONS))
                 .withNode(node, "127.0.0.1:" + ports.get(node))
                 .withSeeds("akka://ringfence@127.0.0.1:" + ports.get("r1"))
                 .start();

@@ -78,7 +78,14 @@ public final class EntityRepair {
                         .filter(file -> file.snapshot().equals(snapshot))
                         .or(() -> open(snapshot));
         if (found.isEmpty()) return read(snapshot, reader -> restored(files.build(reader), reader));
-        EntityFile file = found.get();
+        Restored restored = readHead(found.get());
+        long delayMillis = snapshot.bytes() / BYTES_PER_MILLI_OF_DELAY;
+        verifyLater(found.get(), Math.min(delayMillis, DELAY_MILLIS_MAX));
+        return restored;
+    }
+
+    private Restored readHead(EntityFile file) {
+        ChunkedSnapshot snapshot = file.snapshot();
         try {
             return read(snapshot, reader -> restored(file, reader));
         } catch (ChunkFailure.Corrupt | ChunkFailure.Missing e) {
@@ -94,10 +101,7 @@ public final class EntityRepair {
 
     private Optional<EntityFile> open(ChunkedSnapshot snapshot) {
         try {
-            EntityFile file = files.open(snapshot);
-            verifyLater(
-                    file, Math.min(DELAY_MILLIS_MAX, snapshot.bytes() / BYTES_PER_MILLI_OF_DELAY));
-            return Optional.of(file);
+            return Optional.of(files.open(snapshot));
         } catch (FileNotFoundException e) {
             LOG.info("building the entity file in {} from {}", files.directory(), snapshot);
         } catch (IOException e) {
@@ -187,8 +191,9 @@ public final class EntityRepair {
                     "a snapshot is damaged, and is repaired from its entity file. Check the"
                             + " database's disk: {}",
                     damage.getMessage());
-            for (int number = 0; number < file.snapshot().chunks(); number++)
+            for (int number = 0; number < file.snapshot().chunks(); number++) {
                 mendChunk(file, number);
+            }
         } catch (IOException e) {
             damage.addSuppressed(e);
             throw damage;
