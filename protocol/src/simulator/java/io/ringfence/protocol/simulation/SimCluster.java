@@ -20,6 +20,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
@@ -387,7 +388,10 @@ final class SimCluster {
         n.host.nowMillis += millis;
         n.host.wallMillis = Math.max(0, n.host.wallMillis + millis + wallJumpMillis);
         if (!n.up) return;
-        n.volatileState = n.volatileState.skipping(configured.skipping(chance)).limited(n.logLimit);
+        n.volatileState =
+                n.volatileState
+                        .skipping(configured.skipping(chance).withSecondCopy(n.hasFile))
+                        .limited(n.taker.onTick(n));
         Local.Tick tick = new Local.Tick(n.host.nowMillis, n.host.wallMillis, chance);
         if (!n.host.hangs) {
             relieve(n);
@@ -399,6 +403,7 @@ final class SimCluster {
 
     /** As in {@code LogKeeper}. */
     private void relieve(SimNode n) {
+        if (!n.taker.isIdle()) return;
         if (n.lost || n.state.log().sizeBytes() <= n.logLimit.highBytes()) return;
         if (n.store.jobs.stream().anyMatch(SimStore.Write.class::isInstance)) return;
         rules(n).relieve(n.state, n.volatileState, Index.of(n.applied), false)
@@ -593,7 +598,15 @@ final class SimCluster {
         LeaderState before = n.leader;
         List<Message> messages = withTickIfStale(n, atOnce);
         plain.stepOf(n);
-        LeaderDecision decision = rules.on(atPresent(n, messages), messages);
+        LeaderDecision decision =
+                ledger.decisions()
+                        .reads()
+                        .step(() -> rules.on(atPresent(n, messages), messages))
+                        .orElse(null);
+        if (decision == null) {
+            onFailedRead(n, messages);
+            return;
+        }
         boolean quiet = atOnce.get(0) instanceof Local.Tick && decision.actions().isEmpty();
         if (trace != null && !quiet) {
             for (Message m : atOnce) {
@@ -612,6 +625,18 @@ final class SimCluster {
         if (trace != null && before.phase() != n.leader.phase()) {
             traceLine(LeaderLines.leader(n.leader));
         }
+    }
+
+    /** The exception has discarded the whole step, and the leader's actor restarts. */
+    private void onFailedRead(SimNode n, List<Message> messages) {
+        traceLine("! the leader at " + n + " cannot read its state");
+        for (Message m : messages) {
+            if (m instanceof Local.Propose p) ledger.onOutcome(p.request(), "unknown: no state");
+            if (m instanceof MachineMessage.Acknowledge a)
+                ledger.onOutcome(a.request(), "unknown: no state");
+        }
+        stopLeading(n, "a read failed");
+        placement.onRestart(n);
     }
 
     private void perform(SimNode n, LeaderAction action) {

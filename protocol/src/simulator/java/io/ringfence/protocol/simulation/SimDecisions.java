@@ -52,6 +52,7 @@ final class SimDecisions {
     private final Map<SimNode, EntryId> wanted = new HashMap<>();
     private final Map<SimNode, Offered> offered = new HashMap<>();
     private final SimEffects effects = new SimEffects();
+    private final SimReads reads = new SimReads();
     private SimGrowth.Decider decider = SimDecisions::decide;
     private long made;
     private long refused;
@@ -68,6 +69,10 @@ final class SimDecisions {
 
     void use(SimGrowth.Decider machine) {
         decider = machine;
+    }
+
+    SimReads reads() {
+        return reads;
     }
 
     SimEffects effects() {
@@ -149,7 +154,7 @@ final class SimDecisions {
         EntryId state = stateAfter(applied);
         Sessions open = sessions.after(applied);
         return new DecidingState<>(
-                n.release.decider(decider),
+                n.release.decider(reads.before(decider)),
                 state,
                 open,
                 format(applied),

@@ -5,7 +5,7 @@ import java.util.SplittableRandom;
 
 /**
  * Each node has a limit for its log, of a few dozen entries. In the healed group, clients then
- * write as fast as they can while snapshots fail, or while a snapshot is transferred slowly.
+ * write as fast as they can while snapshots fail or are slow, or while one is transferred slowly.
  */
 final class SimLogLimits implements SimFeature {
     private static final int BYTES_MIN = 2_000;
@@ -17,15 +17,20 @@ final class SimLogLimits implements SimFeature {
     /** Clients fill a log while one snapshot arrives at this pace. */
     private static final int SLOW_CHUNK_STEPS = 25;
 
+    /** Clients could fill a log several times during such a snapshot. */
+    private static final long SLOW_SNAPSHOT_MILLIS = 8_000;
+
     private final Simulation run;
     private final SplittableRandom chance;
     private final boolean active;
+    private final boolean slow;
     private boolean flooding;
 
     SimLogLimits(Simulation run) {
         this.run = run;
         this.chance = run.draws().of("log limits");
         this.active = run.draws().has("log limits", 50) && run.settings().takesSnapshots();
+        this.slow = run.draws().has("slow snapshots", 30);
     }
 
     @Override
@@ -68,6 +73,45 @@ final class SimLogLimits implements SimFeature {
         flooding = false;
         heal(run.nodes());
         run.converge("a group whose logs were full resumes writes");
+        if (slow) takeSnapshotsSlowly();
+    }
+
+    private void takeSnapshotsSlowly() {
+        run.nodes().forEach(n -> run.limitLog(n, 2L * BYTES_MAX));
+        slowSnapshots(SLOW_SNAPSHOT_MILLIS);
+        flooding = true;
+        long endMillis = run.time().millis() + 3 * SLOW_SNAPSHOT_MILLIS;
+        while (run.time().millis() < endMillis) {
+            long before = run.world().ledger().done();
+            run.require(
+                    "writes continue while a snapshot progresses",
+                    SLOW_SNAPSHOT_MILLIS / 4,
+                    () -> run.world().ledger().done() > before);
+        }
+        flooding = false;
+        run.voters().stream()
+                .filter(n -> !n.serves() && run.disks().mayLose(n, false))
+                .findFirst()
+                .ifPresent(this::rebuild);
+        slowSnapshots(0);
+        run.converge("a group whose snapshots were slow catches up");
+        run.count("writes paced");
+    }
+
+    private void rebuild(SimNode n) {
+        run.crash(n);
+        run.recorded("wipe", n);
+        run.world().wipe(n);
+        run.start(n);
+        run.require(
+                "a wiped voter is readmitted while snapshots are slow",
+                6 * SLOW_SNAPSHOT_MILLIS,
+                () -> run.world().quorumCheck().isSound(n));
+    }
+
+    private void slowSnapshots(long millis) {
+        run.recorded("slow-snapshots all", millis);
+        run.nodes().forEach(n -> n.taker.millis = millis);
     }
 
     private SimNode any(List<SimNode> nodes) {

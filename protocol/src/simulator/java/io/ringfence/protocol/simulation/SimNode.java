@@ -49,6 +49,8 @@ final class SimNode {
     /** On the same disk. */
     final SimStore store = new SimStore();
 
+    final SimTaker taker = new SimTaker();
+
     /** The disk that was wiped last; null while there was none. */
     SimFaults.Shelved shelved;
 
@@ -115,6 +117,9 @@ final class SimNode {
     /** How much longer it takes to store a chunk that was received. */
     long chunkMillis;
 
+    /** Its state has a file, so it skips snapshots even as the sole voter. */
+    boolean hasFile;
+
     int starts;
 
     SimNode(ReplicaId id, SimHost host) {
@@ -140,6 +145,7 @@ final class SimNode {
 
     /** Resets the state machine to its initial state. */
     void reset() {
+        taker.cancel();
         applied = 0;
         digest = 0;
         chain = 0;

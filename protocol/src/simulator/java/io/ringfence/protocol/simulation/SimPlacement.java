@@ -15,6 +15,9 @@ interface SimPlacement {
     /** The node's replica is unfit to lead. */
     void onHandOver(SimNode n);
 
+    /** The leader has thrown, and has lost its state. */
+    default void onRestart(SimNode n) {}
+
     /** Another leader is alive. */
     void onEnd(SimNode n);
 }

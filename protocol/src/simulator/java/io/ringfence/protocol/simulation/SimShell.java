@@ -66,7 +66,7 @@ final class SimShell {
             long bytes = sized ? 100L << (a.at().index().value() / 16 % 5) : SimStore.BYTES;
             Snapshot taken = SimStore.describe(a.at(), n.digest, n.chain, bytes);
             ledger.divergence().onTaken(n, taken);
-            n.store.jobs.add(new SimStore.Write(taken, SimStore.content(n.digest, n.chain), 0));
+            n.taker.take(n, new SimStore.Write(taken, SimStore.content(n.digest, n.chain), 0));
         } else if (action instanceof Action.Restore a) {
             restore(n, a.snapshot());
         } else if (action instanceof Action.DropChunks a) {
@@ -99,6 +99,7 @@ final class SimShell {
         }
         long[] state = n.store.restore(snapshot.id());
         n.store.abandon();
+        n.taker.cancel();
         n.lost = false;
         n.applied = snapshot.index().value();
         n.digest = state[0];

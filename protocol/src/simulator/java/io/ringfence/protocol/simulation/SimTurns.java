@@ -417,4 +417,9 @@ class SimTurns extends SimOperations implements SimPlacement {
     public final void onEnd(SimNode n) {
         process(n).onEnd();
     }
+
+    @Override
+    public final void onRestart(SimNode n) {
+        at(n, 0, () -> process(n).restartLeader());
+    }
 }

@@ -38,6 +38,7 @@ final class Simulation extends SimTurns {
                     SimStall::new,
                     SimHeaps::new,
                     SimLogLimits::new,
+                    SimFiles::new,
                     SimHolds::new,
                     SimFailover::new,
                     SimClockRates::new,

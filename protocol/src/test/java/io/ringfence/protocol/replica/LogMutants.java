@@ -3,6 +3,7 @@ package io.ringfence.protocol.replica;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.LogLimit;
+import io.ringfence.protocol.message.LogRoom;
 import java.util.Optional;
 
 /** The mutants of the rules that limit the logs in memory. {@link Mutant} describes each. */
@@ -28,6 +29,16 @@ final class LogMutants {
                 @Override
                 public boolean awaitsTransfers(SnapshotSettings settings) {
                     return false;
+                }
+            };
+
+    static final SafetyRules PACE_IGNORED =
+            new SafetyRules() {
+                @Override
+                public LogRoom heedsPace(LogRoom reported) {
+                    LogLimit limit = reported.limit();
+                    return new LogRoom(
+                            reported.firstBytes(), new LogLimit(limit.bytes(), limit.failing()));
                 }
             };
 

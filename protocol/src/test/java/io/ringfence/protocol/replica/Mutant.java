@@ -442,6 +442,8 @@ public enum Mutant {
     LOG_UNLIMITED(LogMutants.LOG_UNLIMITED),
     /** A replica takes all entries that a leader sends. */
     REPLICA_UNCAPPED(LogMutants.REPLICA_UNCAPPED),
+    /** A leader fills the log at once, however long a snapshot takes. */
+    PACE_IGNORED(LogMutants.PACE_IGNORED),
     /** A leader never keeps its log for a transfer that is slower than the writes. */
     TRANSFER_NOT_AWAITED(LogMutants.TRANSFER_NOT_AWAITED),
     /** A replica is resynchronized from an unconfirmed state. */

@@ -129,6 +129,11 @@ final class Script {
             case "limit-log" ->
                     nodes(w[1])
                             .forEach(n -> n.logLimit = new LogLimit(Long.parseLong(w[2]), false));
+            case "slow-snapshots" ->
+                    nodes(w[1]).forEach(n -> n.taker.millis = Long.parseLong(w[2]));
+            case "file" -> node(w[1]).hasFile = true;
+            case "break-read" -> world.ledger().decisions().reads().failNext(true);
+            case "mend-read" -> world.ledger().decisions().reads().failNext(false);
             case "hide-log-limit" -> node(w[1]).hidesLogLimit = true;
             case "break-snapshots" -> nodes(w[1]).forEach(n -> n.snapshotsFail = true);
             case "mend-snapshots" -> nodes(w[1]).forEach(n -> n.snapshotsFail = false);

@@ -87,6 +87,8 @@ class SimulationTest {
                     Map.entry("replicas quarantined", 10),
                     Map.entry("sources of snapshots lost", 3),
                     Map.entry("logs filled", 3),
+                    Map.entry("writes paced", 3),
+                    Map.entry("reads failed", 10),
                     Map.entry("snapshots of one voter failed", 3),
                     Map.entry("slow transfers completed", 3),
                     Map.entry("snapshots refused", 2),
@@ -171,6 +173,11 @@ class SimulationTest {
     @DisplayName("E7 a decision that is answered before its commit is found")
     void anEarlyAnswerIsFound() {
         assertFound("what is answered is committed", w -> w.clients().respondBeforeCommit());
+    }
+
+    @Test
+    void aFailedReadThatIsTakenForARefusalIsFound() {
+        assertFound(SimReads.NO_ENTRY, w -> w.ledger().decisions().reads().refuseOnFailure());
     }
 
     private static void assertFound(String property, Consumer<SimCluster> bug) {

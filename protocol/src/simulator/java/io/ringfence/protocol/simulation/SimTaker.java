@@ -1,0 +1,72 @@
+package io.ringfence.protocol.simulation;
+
+import io.ringfence.protocol.log.LogLimit;
+import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.log.SnapshotPace;
+import java.util.Optional;
+
+/** Makes a node's snapshots slow, and stands in for {@code SnapshotTaker} while they are. */
+final class SimTaker {
+    /** How long a snapshot takes before its chunks are stored; 0 if it is not slow. */
+    long millis;
+
+    private SnapshotPace pace = SnapshotPace.NONE;
+    private long sinceMillis;
+    private boolean storing;
+
+    // Null if there is none.
+    private SimStore.Write running;
+    private SimStore.Write next;
+
+    void take(SimNode n, SimStore.Write write) {
+        if (millis == 0 && running == null) {
+            n.store.jobs.add(write);
+        } else {
+            next = write;
+            advance(n);
+        }
+    }
+
+    void cancel() {
+        running = null;
+        next = null;
+    }
+
+    boolean isIdle() {
+        return running == null;
+    }
+
+    private void advance(SimNode n) {
+        if (storing && n.store.jobs.stream().noneMatch(SimStore.Write.class::isInstance)) {
+            running = null;
+        }
+        if (running == null) {
+            running = next;
+            next = null;
+            storing = false;
+            sinceMillis = n.host.nowMillis;
+        } else if (!storing && n.host.nowMillis - sinceMillis >= millis) {
+            n.store.jobs.add(running);
+            storing = true;
+        }
+    }
+
+    /** The limit to report after a tick, as in {@code LogKeeper}. */
+    LogLimit onTick(SimNode n) {
+        advance(n);
+        Optional<SnapshotPace.Work> work =
+                Optional.ofNullable(running).map(write -> work(n, write.snapshot()));
+        pace = pace.after(work, n.state.log(), n.logLimit, n.host.nowMillis);
+        return pace.saving(n.state.log(), n.logLimit);
+    }
+
+    /** Writing and reading back each take half of the time. */
+    private SnapshotPace.Work work(SimNode n, Snapshot snapshot) {
+        double halves = Math.min(2, 2.0 * (n.host.nowMillis - sinceMillis) / Math.max(1, millis));
+        return new SnapshotPace.Work(
+                snapshot.position(),
+                n.state.snapshot().map(Snapshot::bytes).orElse(0L),
+                Math.round(snapshot.bytes() * Math.min(1, halves)),
+                Math.max(0, halves - 1));
+    }
+}
