@@ -11,12 +11,18 @@ import java.util.Optional;
  * @param at the entry of the snapshot in progress; zero without one
  * @param sinceMillis when that snapshot started
  * @param lastMillis how long the previous snapshot took; negative if that is unknown
- * @param allowedBytes the {@link LogPosition#totalBytes()} up to which the log may grow by now;
- *     negative while writes are not paced
+ * @param fromBytes the {@link LogPosition#totalBytes()} at which the log ended when it started
+ * @param allowedBytes the total size up to which the log may grow by now; negative while writes are
+ *     not paced
  */
 public record SnapshotPace(
-        Index at, long sinceMillis, long nowMillis, long lastMillis, long allowedBytes) {
-    public static final SnapshotPace NONE = new SnapshotPace(Index.ZERO, 0, 0, -1, -1);
+        Index at,
+        long sinceMillis,
+        long nowMillis,
+        long lastMillis,
+        long fromBytes,
+        long allowedBytes) {
+    public static final SnapshotPace NONE = new SnapshotPace(Index.ZERO, 0, 0, -1, 0, -1);
 
     /** To wait for the end of a quicker snapshot costs less than to be paced by it. */
     private static final long SLOW_MILLIS = 1_000;
@@ -29,9 +35,6 @@ public record SnapshotPace(
 
     /** In the estimate, the previous snapshot counts like this much progress of the present one. */
     private static final double LAST_WEIGHT = 0.5;
-
-    /** The next snapshot also has to leave the tail and the reserve, and has its own margin. */
-    private static final double NEXT_WEIGHT = 1.5;
 
     /** The room divided by this is released at once. */
     private static final int ADVANCE_DIVISOR = 16;
@@ -58,11 +61,13 @@ public record SnapshotPace(
         Index running = work.map(w -> w.at().id().index()).orElse(Index.ZERO);
         if (!running.equals(at)) {
             long tookMillis = at.equals(Index.ZERO) ? lastMillis : now - sinceMillis;
-            return new SnapshotPace(running, now, now, tookMillis, -1).after(work, log, limit, now);
+            return new SnapshotPace(running, now, now, tookMillis, totalBytes(log), -1)
+                    .after(work, log, limit, now);
         }
-        if (work.isEmpty() || (wasQuick() && now - sinceMillis < SLOW_MILLIS)) return this;
+        boolean endsSoon = wasQuick() && now - sinceMillis < 2 * lastMillis + SLOW_MILLIS / 4;
+        if (work.isEmpty() || endsSoon) return this;
         return new SnapshotPace(
-                at, sinceMillis, now, lastMillis, allowed(work.get(), log, limit, now));
+                at, sinceMillis, now, lastMillis, fromBytes, allowed(work.get(), log, limit, now));
     }
 
     /** Whether the previous snapshot was too quick to pace writes. */
@@ -71,20 +76,26 @@ public record SnapshotPace(
     }
 
     private long allowed(Work work, Log log, LogLimit limit, long now) {
-        long total = log.totalBytes(log.lastId().index());
-        long from = allowedBytes < 0 ? total : allowedBytes;
-        long room = Math.max(0, endBytes(log, limit) - from);
-        // What is free after this snapshot has to last through the next one too.
-        long roomOfTwo = Math.max(0, work.at().totalBytes() + limit.bytes() - from);
-        if (allowedBytes < 0) return total + Math.min(room, roomOfTwo / 2) / ADVANCE_DIVISOR;
-        double wholeMillis = estimatedMillis(work, now);
+        long total = totalBytes(log);
+        if (allowedBytes < 0) return total + roomBytes(work, log, limit, total) / ADVANCE_DIVISOR;
         long passedMillis = now - nowMillis;
-        double leftMillis = passedMillis + wholeMillis * (MARGIN - work.progress());
-        double rate =
-                Math.min(room / leftMillis, roomOfTwo / (leftMillis + NEXT_WEIGHT * wholeMillis));
+        double leftMillis = passedMillis + estimatedMillis(work, now) * (MARGIN - work.progress());
+        double rate = roomBytes(work, log, limit, allowedBytes) / leftMillis;
         // No burst may take all that is left, however little was written before it.
         long most = total + Math.max(0, endBytes(log, limit) - total) / 2;
-        return Math.min(most, from + Math.round(rate * passedMillis));
+        return Math.min(most, allowedBytes + Math.round(rate * passedMillis));
+    }
+
+    /** What this snapshot leaves free has to last through the next one too, so it gets half. */
+    private long roomBytes(Work work, Log log, LogLimit limit, long from) {
+        long nextEnd = work.at().totalBytes() + limit.bytes() - limit.reserveBytes();
+        long all = Math.max(0, endBytes(log, limit) - from);
+        // The limit may have fallen since that half was used.
+        return Math.min(all, Math.max(all / 16, (fromBytes + nextEnd) / 2 - from));
+    }
+
+    private static long totalBytes(Log log) {
+        return log.totalBytes(log.lastId().index());
     }
 
     private double estimatedMillis(Work work, long now) {

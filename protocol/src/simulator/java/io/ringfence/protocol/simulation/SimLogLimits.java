@@ -77,7 +77,7 @@ final class SimLogLimits implements SimFeature {
     }
 
     private void takeSnapshotsSlowly() {
-        run.nodes().forEach(n -> run.limitLog(n, 2L * BYTES_MAX));
+        run.nodes().forEach(n -> run.limitLog(n, 4L * BYTES_MAX));
         slowSnapshots(SLOW_SNAPSHOT_MILLIS);
         flooding = true;
         long endMillis = run.time().millis() + 3 * SLOW_SNAPSHOT_MILLIS;

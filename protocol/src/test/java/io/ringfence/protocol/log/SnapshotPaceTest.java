@@ -38,7 +38,7 @@ class SnapshotPaceTest {
         assertThat(take(before, 0, 600).getMin()).as("the first snapshot").isPositive();
         for (int i = 0; i < 6; i++) {
             LongSummaryStatistics perSecond = take(seconds, idle, mebibytes);
-            assertThat(perSecond.getMin()).isGreaterThan(SPACING_BYTES / seconds / 8);
+            assertThat(perSecond.getMin()).isGreaterThan(SPACING_BYTES / seconds / 5);
             assertThat(log.sizeBytes()).isLessThan(LIMIT.highBytes());
         }
     }

@@ -14,13 +14,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Fingerprint;
+import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.log.SnapshotSkipping;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Message;
@@ -64,6 +67,29 @@ class ReplicaSnapshotsTest {
                                 new Action.TakeFingerprint(id("1/4")),
                                 new Action.TakeSnapshot(log(SIX).position(Index.of(4))),
                                 new Action.Apply(Index.of(5))));
+    }
+
+    @Test
+    void aSoleVoterSkipsOnlyIfItsStateHasASecondCopy() {
+        Founding three = Replicas.FOUNDING;
+        Founding alone =
+                new Founding(
+                        three.group(), three.term(), three.voters().tailMap(R3), three.origin());
+        ReplicaState r3 =
+                ReplicaStateBuilder.builder(Replicas.voter(R3, 1, SIX))
+                        .founding(Optional.of(alone))
+                        .build();
+        var rules =
+                new ReplicaSnapshots(
+                        SafetyRules.ALL,
+                        new SnapshotSettings(4, 10_000, 2, 2, 10_000, 100_000, 2, 300));
+        for (boolean copy : List.of(false, true)) {
+            VolatileState busy =
+                    VolatileState.NONE.skipping(new SnapshotSkipping(10_000, 60_000, copy));
+            assertThat(rules.advancing(r3, busy, Index.of(1), Index.of(6)))
+                    .filteredOn(Action.TakeSnapshot.class::isInstance)
+                    .hasSize(copy ? 0 : 1);
+        }
     }
 
     @Test
