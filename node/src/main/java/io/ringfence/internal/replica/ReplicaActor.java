@@ -361,9 +361,9 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private void takeSnapshot(ReplicaState state, Action.TakeSnapshot action) {
         EntryId at = action.at().id();
         retention.onSnapshotStarted(at, state);
-        boolean waits =
-                logKeeper.maySnapshotWait(state, volatileState)
-                        && !state.log().isSnapshotMarker(at);
+        boolean marked = state.log().isSnapshotMarker(at);
+        if (marked) applier.taker().mark(at);
+        boolean waits = logKeeper.maySnapshotWait(state, volatileState) && !marked;
         if (waits) snapshots.stagger();
         snapshots.perform(state, action);
         if (!waits) applier.taker().release();

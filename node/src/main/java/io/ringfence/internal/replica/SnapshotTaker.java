@@ -53,6 +53,7 @@ final class SnapshotTaker {
     /** The meter of the latest snapshot. */
     private Optional<SnapshotMeter> latest = Optional.empty();
 
+    private EntryId marker = EntryId.ZERO;
     private boolean held;
 
     /** The snapshots that were started, and whose result the actor has not handled yet. */
@@ -64,7 +65,17 @@ final class SnapshotTaker {
         this.metrics = metrics;
     }
 
+    /** The request for that entry is due to a marker. */
+    void mark(EntryId at) {
+        marker = at;
+    }
+
+    /**
+     * Replaces the request that waits, unless that is for the newest marker. Replicas that are
+     * always busy might otherwise never take the same snapshot, which a rebuild needs.
+     */
     void take(Request request) {
+        if (next.filter(waiting -> waiting.at().id().equals(marker)).isPresent()) return;
         next = Optional.of(request);
         writeNext();
     }

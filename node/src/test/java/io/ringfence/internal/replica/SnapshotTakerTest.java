@@ -133,6 +133,28 @@ class SnapshotTakerTest {
     }
 
     @Test
+    void aMarkersSnapshotThatWaitsIsNotReplacedByALaterPosition() {
+        var content =
+                new SnapshotContent<>(
+                        (byte) 7,
+                        Sessions.NONE,
+                        PendingEffects.NONE,
+                        new Throwing(Step.NONE, null),
+                        0);
+        taker.hold();
+        taker.mark(EntryId.of(1, 3));
+        for (int index = 2; index <= 4; index++) {
+            LogPosition at = new LogPosition(EntryId.of(1, index), 0, 0, List.of());
+            taker.take(new SnapshotTaker.Request(index, at, Digest.NONE, content));
+        }
+        taker.release();
+        assertThat(
+                        replica.expectMessageClass(ReplicaMessage.Taken.class, TestNode.TIMEOUT)
+                                .generation())
+                .isEqualTo(3);
+    }
+
+    @Test
     void aSnapshotThatIsHeldBackStartsWhenItIsReleased() {
         AtomicBoolean started = new AtomicBoolean();
         SnapshotCodec<Byte> codec =

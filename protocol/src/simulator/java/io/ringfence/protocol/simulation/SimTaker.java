@@ -13,6 +13,7 @@ final class SimTaker {
     private SnapshotPace pace = SnapshotPace.NONE;
     private long sinceMillis;
     private boolean storing;
+    private boolean nextMarked;
 
     // Null if there is none.
     private SimStore.Write running;
@@ -22,7 +23,10 @@ final class SimTaker {
         if (millis == 0 && running == null) {
             n.store.jobs.add(write);
         } else {
+            boolean marked = n.state.log().isSnapshotMarker(write.snapshot().at());
+            if (next != null && nextMarked && !marked) return;
             next = write;
+            nextMarked = marked;
             advance(n);
         }
     }
