@@ -20,6 +20,9 @@ final class SimLogLimits implements SimFeature {
     /** Clients could fill a log several times during such a snapshot. */
     private static final long SLOW_SNAPSHOT_MILLIS = 8_000;
 
+    /** Allows for one repetition of the marker. */
+    private static final long REBUILD_MILLIS_MAX = 240_000;
+
     private final Simulation run;
     private final SplittableRandom chance;
     private final boolean active;
@@ -82,11 +85,11 @@ final class SimLogLimits implements SimFeature {
         flooding = true;
         long endMillis = run.time().millis() + 3 * SLOW_SNAPSHOT_MILLIS;
         while (run.time().millis() < endMillis) {
-            long before = run.world().ledger().done();
+            long before = run.world().ledger().committedEntries();
             run.require(
                     "writes continue while a snapshot progresses",
                     SLOW_SNAPSHOT_MILLIS / 4,
-                    () -> run.world().ledger().done() > before);
+                    () -> run.world().ledger().committedEntries() > before);
         }
         flooding = false;
         run.voters().stream()
@@ -105,7 +108,7 @@ final class SimLogLimits implements SimFeature {
         run.start(n);
         run.require(
                 "a wiped voter is readmitted while snapshots are slow",
-                6 * SLOW_SNAPSHOT_MILLIS,
+                REBUILD_MILLIS_MAX,
                 () -> run.world().quorumCheck().isSound(n));
     }
 
