@@ -137,10 +137,12 @@ public final class Transfer
 
     @Override
     public State apply(State s, Event event) {
-        if (event instanceof Started e)
+        if (event instanceof Started e) {
             return new State(e.order(), e.deadline(), Status.DEBITING, "");
-        if (event instanceof Moved e)
+        }
+        if (event instanceof Moved e) {
             return new State(s.order(), s.deadline(), e.to(), e.failure());
+        }
         return new State(s.order(), s.deadline(), Status.HELD, "");
     }
 }

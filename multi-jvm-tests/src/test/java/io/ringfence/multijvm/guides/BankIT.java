@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -77,7 +78,7 @@ class BankIT {
         assertTotalAfter(35);
     }
 
-    private void killUnderTransfers() throws IOException {
+    private void killUnderTransfers() {
         var held = hold(OVER_THE_KILL);
         var expiring = hold(List.of(EXPIRES_AFTER_THE_KILL));
         var running = start(SMALL);
@@ -106,7 +107,7 @@ class BankIT {
         assertThat(logs()).contains("Approve t17 by ");
     }
 
-    private void restoreWithWaitingTimers() throws IOException {
+    private void restoreWithWaitingTimers() {
         hold(List.of(OVER_THE_RESTORE, EXPIRES_AFTER_THE_BACKUP));
         Path backup = root.resolve("saved");
 
@@ -117,7 +118,7 @@ class BankIT {
         // No request has reached this transfer since the restore.
         await(() -> balance(EXPIRES_AFTER_THE_BACKUP.n()), sum(1, 100_000, 1, 1));
         assertRefunded(EXPIRES_AFTER_THE_BACKUP);
-        awaitDeadline(OVER_THE_RESTORE);
+        await(() -> timers(OVER_THE_RESTORE), "deadline");
         approve(OVER_THE_RESTORE);
         assertPaidOnce(OVER_THE_RESTORE);
         assertThat(entityFiles("n1")).isNotEmpty();
@@ -135,10 +136,6 @@ class BankIT {
         var results = start(orders);
         orders.forEach(order -> await(() -> timers(order), "transfer/t" + order.n()));
         return results;
-    }
-
-    private void awaitDeadline(Order order) {
-        await(() -> timers(order), "deadline");
     }
 
     private String timers(Order order) {
@@ -192,14 +189,18 @@ class BankIT {
 
     private String logs() throws IOException {
         StringBuilder all = new StringBuilder();
-        for (int n = 1; n <= 4; n++)
+        for (int n = 1; n <= 4; n++) {
             all.append(Files.readString(root.resolve("data/r" + n + ".log")));
+        }
         return all.toString();
     }
 
-    private List<Path> entityFiles(String node) throws IOException {
-        try (Stream<Path> files = Files.walk(root.resolve(node).resolve("entities"))) {
-            return files.filter(Files::isRegularFile).toList();
-        }
+    /** {@code Files.walk} would fail if a snapshot replaced a file meanwhile. */
+    private List<String> entityFiles(String node) {
+        return IntStream.range(0, 8)
+                .mapToObj(p -> root.resolve(node + "/entities/bank-" + p).toFile().list())
+                .filter(Objects::nonNull)
+                .flatMap(Stream::of)
+                .toList();
     }
 }

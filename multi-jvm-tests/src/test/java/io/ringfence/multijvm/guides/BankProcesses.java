@@ -113,7 +113,9 @@ final class BankProcesses implements AutoCloseable {
     }
 
     String getAsOperator(String path) {
-        return untilAnswered(() -> new HttpGet(url(101, path)));
+        String response = untilAnswered(() -> new HttpGet(url(101, path)));
+        assertThat(response).startsWith("200");
+        return response;
     }
 
     String post(int node, String path, String form) {
