@@ -262,8 +262,8 @@ public record ReplicaSetup<C, R>(
                         .flatMap(each -> EntityMachine.in(each.machine()));
         if (machine.isEmpty()) {
             throw new IllegalArgumentException(
-                    "this setup has no group of entities named %s: add the outbox %s after withGroup"
-                            .formatted(entities.name(), outbox.name()));
+                    "this setup has no group of entities named %s: call withGroup first"
+                            .formatted(entities.name()));
         }
         return withOutbox(machine.get(), outbox.outbox(machine.get()));
     }

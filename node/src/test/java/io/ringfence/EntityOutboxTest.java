@@ -10,23 +10,30 @@ import io.ringfence.MetadataTest.Tracer;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.Entity;
+import io.ringfence.entity.internal.EntityEvent;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.EntityOutbox;
+import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.outbox.Published;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.Envelope;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -225,8 +232,9 @@ class EntityOutboxTest {
     void aHandlerGetsOnlyItsTypeAndMayCommandAnotherKind() {
         write("of another kind", "orders", "ignored");
         List<String> keys = List.of("a/1", "a/2", "a/3", "a/4");
-        for (String key : keys)
+        for (String key : keys) {
             done(host.entities(Order.class).submit(new Order.Place(key, "tea", 1), TIMEOUT));
+        }
 
         awaitDelivered("orders", 0);
         for (String key : keys) awaitCalls(key, "REFUSED", "signed");
@@ -315,6 +323,41 @@ class EntityOutboxTest {
                 assertThat(lines.getString(1)).isEqualTo("x:t y:t y:t z:t");
             }
         }
+    }
+
+    /** The machine of the setup lacks the kind here, as it lacks the stored defaults of Kotlin. */
+    @Test
+    void eventsAreDecodedByTheMachineOfTheReplica() throws Exception {
+        List<Object> seen = new CopyOnWriteArrayList<>();
+        byte[] json = "{\"Signed\":{}}".getBytes(StandardCharsets.UTF_8);
+        var stored =
+                new Published<>(
+                        EntryId.of(1, 1),
+                        0,
+                        Instant.EPOCH,
+                        new EntityEvent("diary/d", json, EntityEvent.Write.NONE, new byte[0]));
+        var each =
+                bound(
+                        EntityOutbox.each(
+                                "own", Object.class, (key, next) -> Optional.of(next.event())));
+        var jdbc =
+                bound(
+                        EntityOutbox.jdbc(
+                                "own",
+                                Object.class,
+                                MODEL,
+                                (sql, key, next) -> seen.add(next.event())));
+
+        ((Outbox.Each<EntityEvent, Object>) each).handler().handle(stored).ifPresent(seen::add);
+        ((Outbox.Batches<EntityEvent, Object>) jdbc).handler().handle("own", List.of(stored));
+
+        assertThat(seen).containsExactly(new Signed(), new Signed());
+    }
+
+    private static Outbox<EntityEvent, Object> bound(EntityOutbox<?> handler) {
+        return EntityOutbox.bound(
+                handler.outbox(EntityMachine.of(List.of(new Stock()))),
+                new EventSourcedMachine<>(EntityMachine.of(List.of(new Diary()))));
     }
 
     @Test

@@ -222,8 +222,9 @@ public final class EntityOutbox<E> {
         public void handle(Connection sql, List<Published<EntityEvent>> batch) throws SQLException {
             for (Published<EntityEvent> each : batch) {
                 Optional<Published<E>> own = events.published(each);
-                if (own.isPresent())
+                if (own.isPresent()) {
                     handler.handle(sql, EntityIds.key(each.event().id()), own.get());
+                }
             }
         }
     }

@@ -294,19 +294,12 @@ class EntityInspectorTest {
         }
         assertThat(paged("/v1/inspect/entities?kind=stock&limit=1&search=t/2", "key"))
                 .isEqualTo(ARTICLES.subList(20, 30));
-        assertThat(
-                        IntStream.range(0, 3)
-                                .boxed()
-                                .flatMap(
-                                        p ->
-                                                paged(
-                                                        "/groups/shop-"
-                                                                + p
-                                                                + "/v1/inspect/state?limit=4&path=/stock",
-                                                        "key")
-                                                        .stream()))
-                .hasSize(ARTICLES.size() + 2)
-                .containsAll(ARTICLES);
+        List<String> ofEach = new ArrayList<>();
+        for (int p = 0; p < 3; p++) {
+            ofEach.addAll(
+                    paged("/groups/shop-" + p + "/v1/inspect/state?limit=4&path=/stock", "key"));
+        }
+        assertThat(ofEach).hasSize(ARTICLES.size() + 2).containsAll(ARTICLES);
 
         assertThat(inspect(1, "entities", "stock", "t/", "--limit", "30")).hasSize(30);
         String from = terminal.err().strip().replace("for more, add --from ", "");

@@ -38,8 +38,9 @@ public record EntitiesInspector(PartitionsInspector all, Duration within) {
             for (JsonNode item : own.path("items")) {
                 byId.put(item.path("entity").asText(), Optional.of(from(answer, item)));
             }
-            if (own.hasNonNull("next"))
+            if (own.hasNonNull("next")) {
                 byId.put(Listing.idOf(own.get("next").asText()), Optional.empty());
+            }
         }
         ObjectNode page = JSON.objectNode();
         var items = page.putArray("items");

@@ -159,8 +159,9 @@ public final class InspectorRoutes {
     }
 
     private String kindOfEntity(Request request) {
-        if (kinds.isEmpty())
+        if (kinds.isEmpty()) {
             throw Refusal.badRequest("only the address of a group of entities has entities");
+        }
         return request.query("kind")
                 .filter(kinds::contains)
                 .orElseThrow(
