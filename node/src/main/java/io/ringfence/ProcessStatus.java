@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import io.ringfence.protocol.message.HeapLevel;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,8 @@ import java.util.Optional;
  * @param diskBytes the size of that disk
  * @param page the address of its status page; empty when it has none that others can reach
  * @param heap how full its heap is; empty if the node runs an earlier build
+ * @param diskLevel how full the disk of its entities is, like {@link HeapStatus#level()}; 0 without
+ *     entities
  */
 public record ProcessStatus(
         String version,
@@ -20,7 +23,30 @@ public record ProcessStatus(
         long diskFreeBytes,
         long diskBytes,
         Optional<String> page,
-        Optional<HeapStatus> heap) {
+        Optional<HeapStatus> heap,
+        int diskLevel) {
+    /** Creates a status without {@code diskLevel}. */
+    public ProcessStatus(
+            String version,
+            long uptimeMillis,
+            long heapBytes,
+            long heapMaxBytes,
+            long diskFreeBytes,
+            long diskBytes,
+            Optional<String> page,
+            Optional<HeapStatus> heap) {
+        this(
+                version,
+                uptimeMillis,
+                heapBytes,
+                heapMaxBytes,
+                diskFreeBytes,
+                diskBytes,
+                page,
+                heap,
+                0);
+    }
+
     /** Creates a status without {@code heap}. */
     public ProcessStatus(
             String version,
@@ -39,5 +65,17 @@ public record ProcessStatus(
                 diskBytes,
                 page,
                 Optional.empty());
+    }
+
+    /** A human-readable sentence about the disk of that replica; empty while it has room. */
+    public Optional<String> diskWarning(String replica) {
+        if (diskLevel == HeapLevel.ROOM.number()) return Optional.empty();
+        boolean full = diskLevel >= HeapLevel.FULL.number();
+        return Optional.of(
+                "the disk of "
+                        + replica
+                        + (full
+                                ? " is full, so its entities take no more data"
+                                : " is running out of room for its entities"));
     }
 }

@@ -7,7 +7,8 @@ import java.util.Optional;
  * Whether a group can rely on the replica of a node: the group is serving, and the replica votes
  * and has caught up. A rolling restart waits for this before it stops the next node.
  *
- * @param reason a human-readable explanation. A ready node adds a warning if its heap is filling up
+ * @param reason a human-readable explanation. A ready node adds a warning if its heap or its disk
+ *     is filling up
  */
 public record Readiness(boolean ready, String reason) {
     /** Derives the readiness from a node's serving state and the status of its replica. */
@@ -16,7 +17,10 @@ public record Readiness(boolean ready, String reason) {
         if (state instanceof ServingState.Poisoned s) return not(s.cause());
         ServingState.Serving serving = (ServingState.Serving) state;
         // A full node stays ready, so that clients can reach it and delete.
-        Optional<String> heap = status.heap().flatMap(h -> h.warning(status.replica()));
+        Optional<String> heap =
+                status.heap()
+                        .flatMap(h -> h.warning(status.replica()))
+                        .or(() -> status.process().flatMap(p -> p.diskWarning(status.replica())));
         String serves = "serving in epoch " + serving.epoch() + heap.map("; "::concat).orElse("");
         return notReadyReason(status, serving)
                 .map(Readiness::not)

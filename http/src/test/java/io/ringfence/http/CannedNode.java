@@ -100,7 +100,8 @@ final class CannedNode implements AutoCloseable {
                 epoch,
                 0,
                 -1,
-                NodeReport.Backlog.NONE);
+                NodeReport.Backlog.NONE,
+                false);
     }
 
     /** Rejects further requests with that reason, as a node without a group does. */

@@ -230,6 +230,12 @@ public final class Replicas {
         return with(s, s.members(), Optional.of(process), s.effects());
     }
 
+    public static ReplicaStatus withDisk(ReplicaStatus s, int level) {
+        ProcessStatus process =
+                new ProcessStatus("", 0, 0, 0, 0, 0, Optional.empty(), Optional.empty(), level);
+        return with(s, s.members(), Optional.of(process), s.effects());
+    }
+
     static ReplicaStatus withPage(ReplicaStatus s, String page) {
         ProcessStatus process = new ProcessStatus("", 0, 0, 0, 0, 0, Optional.of(page));
         return with(s, s.members(), Optional.of(process), s.effects());

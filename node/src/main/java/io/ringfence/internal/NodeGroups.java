@@ -47,6 +47,7 @@ import io.ringfence.internal.membership.ProcessProbes;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.internal.membership.SoleOwnership;
 import io.ringfence.internal.memory.MemoryBudget;
+import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.metrics.FailoverGauges;
@@ -339,7 +340,7 @@ public final class NodeGroups {
         MeterFactory own = meterFactory.with("replica", settings.replica().name());
         if (started.isEmpty()) {
             FailoverGauges.register(meterFactory, FailoverBound.of(system.settings().config()));
-            HeapGauges.register(own, NodeHeap.of(system)::reading);
+            HeapGauges.register(own, NodeHeap.of(system)::reading, NodeDisk.of(system)::level);
         }
         LaterCommands laterCommands = LaterCommands.of(machine);
         laterCommands.markSupportedBy(settings.replica());

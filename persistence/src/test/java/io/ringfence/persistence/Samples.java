@@ -331,6 +331,7 @@ public final class Samples {
                                 Optional.empty(),
                                 false,
                                 room)));
+        all.put("Appended-disk-pace", pacedWithFullDisk());
         all.put(
                 "Appended-restoring",
                 new Response.Appended(
@@ -590,5 +591,14 @@ public final class Samples {
             all.put(manifest.substring(manifest.indexOf(':') + 1), value);
         }
         return all;
+    }
+
+    private static Response pacedWithFullDisk() {
+        LogRoom room = new LogRoom(3 << 20, new LogLimit(40 << 20, false, 9 << 20));
+        Report report =
+                new Report(List.of(), Optional.empty(), false, Optional.empty(), false, room);
+        HeapReading.Disk disk = new HeapReading.Disk("data/entities", 100 << 20, 120 << 20);
+        return new Response.Appended(VOTER, TERM, L1, STREAM, Index.of(45), ROUND, report)
+                .with(HeapReading.ROOM.with(HeapLevel.FULL, disk));
     }
 }

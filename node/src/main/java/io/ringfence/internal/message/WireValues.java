@@ -240,7 +240,8 @@ final class WireValues {
                         .setHeapBytes(s.heapBytes())
                         .setHeapMaxBytes(s.heapMaxBytes())
                         .setDiskFreeBytes(s.diskFreeBytes())
-                        .setDiskBytes(s.diskBytes());
+                        .setDiskBytes(s.diskBytes())
+                        .setDiskLevel(s.diskLevel());
         s.page().ifPresent(record::setPage);
         s.heap().ifPresent(heap -> record.setHeap(record(heap)));
         return record.build();
@@ -268,7 +269,8 @@ final class WireValues {
                 r.getDiskFreeBytes(),
                 r.getDiskBytes(),
                 optional(r.hasPage(), r.getPage()),
-                r.hasHeap() ? Optional.of(heap(r.getHeap())) : Optional.empty());
+                r.hasHeap() ? Optional.of(heap(r.getHeap())) : Optional.empty(),
+                r.getDiskLevel());
     }
 
     private static WireProto.Failover record(Failover failover) {

@@ -1,13 +1,15 @@
 package io.ringfence.internal.metrics;
 
+import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
 import java.util.function.Supplier;
 
-/** Gauges for the heap of a node, which all its groups share. */
+/** Gauges for the heap and the disk of a node, which all its groups share. */
 public final class HeapGauges {
     private HeapGauges() {}
 
-    public static void register(MeterFactory meters, Supplier<HeapReading> heap) {
+    public static void register(
+            MeterFactory meters, Supplier<HeapReading> heap, Supplier<HeapLevel> disk) {
 
         meters.gauge(
                 "ringfence.heap.live",
@@ -28,5 +30,9 @@ public final class HeapGauges {
                 "ringfence.heap.level",
                 "0 room, 1 warning, 2 giving back, 3 full, 4 also rejects unknown commands.",
                 () -> heap.get().level().number());
+        meters.gauge(
+                "ringfence.disk.level",
+                "The room for entities: 0 room, 1 warning, 3 full, 4 messages wait too.",
+                () -> disk.get().number());
     }
 }

@@ -13,6 +13,7 @@ import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.protocol.EntryId;
@@ -21,6 +22,7 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
@@ -187,11 +189,14 @@ public final class NodePartitions<C, R> {
         measured.watch(view().waitsOnHeapOf(host.here()));
         HeapReading heap = measured.reading();
         long limit = heap.fullBytes() > 0 ? heap.fullBytes() : heap.maxBytes();
+        boolean lacksDisk =
+                all.stream().anyMatch(NodeReport.Replica::inFile)
+                        && NodeDisk.of(host.system()).level() != HeapLevel.ROOM;
         reports.publish(
                 new NodeReport(
                         host.url().get(),
                         heap.liveBytes(),
-                        limit - heap.liveBytes(),
+                        lacksDisk ? 0 : limit - heap.liveBytes(),
                         quietAt,
                         all,
                         measured.unmeasuredBytes(),

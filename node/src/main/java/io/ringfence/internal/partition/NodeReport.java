@@ -22,7 +22,8 @@ import java.util.TreeMap;
  *
  * @param url of the node's server for operators; empty without one
  * @param liveBytes of its heap
- * @param freeBytes that its heap takes before the node is full
+ * @param freeBytes that its heap takes before the node is full; 0 if the disk of the group's
+ *     entities is above a mark
  * @param quietAt the pause for which the node delivers no messages; 0 if it delivers
  * @param unmeasuredBytes the most that its heap has taken since it was measured
  * @param grows false for an earlier release, whose leaders cannot add a replica to a partition
@@ -51,6 +52,7 @@ public record NodeReport(
      * @param bytes of its snapshot and its log
      * @param receivedPercent of the snapshot that it is fetching; -1 without one
      * @param backlog empty unless the leader is on this node
+     * @param inFile whether its state is in a file, and not in the heap
      */
     public record Replica(
             int partition,
@@ -59,8 +61,16 @@ public record NodeReport(
             long epoch,
             long bytes,
             int receivedPercent,
-            Backlog backlog) {
+            Backlog backlog,
+            boolean inFile) {
         private static final long LAG_MAX = 1_000;
+
+        /** A file's index takes about its size divided by this. The log counts as a buffer. */
+        private static final int INDEX_DIVISOR = 128;
+
+        long heapBytes() {
+            return inFile ? bytes / INDEX_DIVISOR : bytes;
+        }
 
         boolean votes() {
             return role.equals(ReplicaRole.LEADER.label())
@@ -73,14 +83,14 @@ public record NodeReport(
         }
 
         static Replica deleting(int partition) {
-            return new Replica(partition, DELETING, false, 0, 0, -1, Backlog.NONE);
+            return new Replica(partition, DELETING, false, 0, 0, -1, Backlog.NONE, false);
         }
 
         static Replica of(int partition, GroupContext shared) {
             PublishedState published = shared.published();
             PublishedState.View view = published.replica().orElse(null);
             if (view == null) {
-                return new Replica(partition, "starting", false, 0, 0, -1, Backlog.NONE);
+                return new Replica(partition, "starting", false, 0, 0, -1, Backlog.NONE, false);
             }
             ReplicaState state = view.state();
             ReplicaRole role = ReplicaStatusMapper.role(state, view.volatileState(), published);
@@ -105,7 +115,8 @@ public record NodeReport(
                     published
                             .fence()
                             .map(fence -> Backlog.of(shared.effects().status().outboxes()))
-                            .orElse(Backlog.NONE));
+                            .orElse(Backlog.NONE),
+                    shared.entityFiles().isPresent());
         }
     }
 
@@ -142,7 +153,7 @@ public record NodeReport(
 
     Room.Heap heap() {
         Map<Integer, Room.Replica> all = new TreeMap<>();
-        replicas.forEach(r -> all.put(r.partition(), new Room.Replica(r.bytes(), r.votes())));
+        replicas.forEach(r -> all.put(r.partition(), new Room.Replica(r.heapBytes(), r.votes())));
         return new Room.Heap(liveBytes, freeBytes, unmeasuredBytes, all);
     }
 }

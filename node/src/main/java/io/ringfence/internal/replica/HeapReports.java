@@ -1,5 +1,6 @@
 package io.ringfence.internal.replica;
 
+import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.log.Snapshot;
@@ -7,20 +8,40 @@ import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
+import java.nio.file.Path;
 import java.util.Optional;
 
-/** Tells the node's heap what a replica adds to it, and tells leaders the level (ADR 0062). */
+/** Tells the node's heap and disk what a replica takes, and tells leaders the level (ADR 0062). */
 final class HeapReports {
     /** A state is taken to be at most this many times as large as its snapshot. */
     private static final int EXPANSION_MAX = 32;
 
     private final NodeHeap heap;
+    private final NodeDisk disk;
+
+    /** The directory of a state that is in a file, and whose snapshot predicts no heap. */
+    private final Optional<Path> files;
 
     /** The last leader on this node for which the heap was measured. */
     private LeaderId measuredFor = LeaderId.SPENT;
 
-    HeapReports(NodeHeap heap) {
+    HeapReports(NodeHeap heap, NodeDisk disk, Optional<Path> files) {
         this.heap = heap;
+        this.disk = disk;
+        this.files = files;
+    }
+
+    /** A replica is busy while it takes, receives or restores a snapshot. */
+    void onTick(ReplicaState state, boolean busy) {
+        files.ifPresent(directory -> disk.report(directory, snapshotBytes(state), busy));
+    }
+
+    private static long snapshotBytes(ReplicaState state) {
+        return state.snapshot().map(Snapshot::bytes).orElse(0L);
+    }
+
+    private HeapReading reading() {
+        return files.isPresent() ? disk.addTo(heap.reading()) : heap.reading();
     }
 
     void folded(Event event) {
@@ -29,7 +50,7 @@ final class HeapReports {
     }
 
     void restored(ReplicaState state) {
-        heap.restored(state.snapshot().map(Snapshot::bytes).orElse(0L) + state.log().sizeBytes());
+        heap.restored((files.isPresent() ? 0 : snapshotBytes(state)) + state.log().sizeBytes());
     }
 
     /**
@@ -39,14 +60,15 @@ final class HeapReports {
      */
     Response addTo(Response response, Optional<Snapshot> restoring) {
         if (!(response instanceof Response.Appended m)) return response;
-        if (!m.leader().replica().equals(m.from().replica())) return m.with(heap.reading());
+        if (!m.leader().replica().equals(m.from().replica())) return m.with(reading());
         if (!m.leader().equals(measuredFor)) {
             measuredFor = m.leader();
             heap.confirmSuspicion();
         }
-        HeapReading now = heap.reading();
+        HeapReading now = reading();
         boolean mayFill =
                 restoring.isPresent()
+                        && files.isEmpty()
                         && now.fullBytes() > 0
                         && restoring.get().bytes() > now.fullBytes() / EXPANSION_MAX;
         return m.with(mayFill ? now.whileMeasuring() : now);

@@ -25,6 +25,7 @@ import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.RuleLog;
 import io.ringfence.internal.context.Ticks;
 import io.ringfence.internal.context.TypeProblems;
+import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderMessage;
@@ -46,6 +47,7 @@ import io.ringfence.internal.message.ReplicaMessage.Wake;
 import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.metrics.ReplicaMetrics;
+import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.persistence.Retention;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Failure;
@@ -157,7 +159,11 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.removalDetector = new RemovalDetector(shared, siblings.router());
         NodeHeap nodeHeap = NodeHeap.of(context.getSystem());
         this.retention = storage.retention(context.getSystem().settings().config(), nodeHeap);
-        this.heap = new HeapReports(nodeHeap);
+        this.heap =
+                new HeapReports(
+                        nodeHeap,
+                        NodeDisk.of(context.getSystem()),
+                        shared.entityFiles().map(EntityFiles::directory));
         this.logKeeper =
                 new LogKeeper(shared, nodeHeap, applier.taker(), shared.entityFiles().isPresent());
         this.rules = rules(shared);
@@ -260,6 +266,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private Effect<Event, ReplicaState> onWake(ReplicaState state) {
         ticks.afterTick(rules.isIdle(volatileState));
         changes.trim();
+        heap.onTick(state, !applier.isReadyForSnapshot() || volatileState.transfer().isPresent());
         removalDetector
                 .poll(rules.liveLeader(state, volatileState).isPresent())
                 .ifPresent(siblings.group()::tell);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
@@ -34,7 +35,8 @@ class HeapReportsTest {
                             ConfigFactory.parseString(
                                     "ringfence.replica = r1, akka.actor.provider = local")));
     private final NodeHeap heap = NodeHeap.of(kit.system());
-    private final HeapReports reports = new HeapReports(heap);
+    private final HeapReports reports =
+            new HeapReports(heap, NodeDisk.of(kit.system()), Optional.empty());
 
     @AfterEach
     void stop() {

@@ -158,12 +158,20 @@ final class ResponseCodec {
     }
 
     private static Proto.HeapReading heapReading(HeapReading heap) {
-        return Proto.HeapReading.newBuilder()
-                .setLevel(heap.level().number())
-                .setLiveBytes(heap.liveBytes())
-                .setMaxBytes(heap.maxBytes())
-                .setFullBytes(heap.fullBytes())
-                .build();
+        Proto.HeapReading.Builder record =
+                Proto.HeapReading.newBuilder()
+                        .setLevel(heap.level().number())
+                        .setLiveBytes(heap.liveBytes())
+                        .setMaxBytes(heap.maxBytes())
+                        .setFullBytes(heap.fullBytes());
+        heap.disk()
+                .ifPresent(
+                        disk ->
+                                record.getDiskBuilder()
+                                        .setDirectory(disk.directory())
+                                        .setFreeBytes(disk.freeBytes())
+                                        .setNeededBytes(disk.neededBytes()));
+        return record.build();
     }
 
     private static Proto.LogRoom logRoom(LogRoom room) {
@@ -387,8 +395,17 @@ final class ResponseCodec {
                             HeapLevel.of(number(p.hasLevel(), p.getLevel(), "level of the heap")),
                             size(p.hasLiveBytes(), p.getLiveBytes(), "live heap"),
                             size(p.hasMaxBytes(), p.getMaxBytes(), "size of the heap"),
-                            size(p.hasFullBytes(), p.getFullBytes(), "full mark"));
+                            size(p.hasFullBytes(), p.getFullBytes(), "full mark"),
+                            /* measuring= */ false,
+                            p.hasDisk() ? Optional.of(disk(p.getDisk())) : Optional.empty());
             return reading.hasRoom() ? HeapReading.ROOM : reading;
+        }
+
+        private static HeapReading.Disk disk(Proto.DiskReading p) {
+            return new HeapReading.Disk(
+                    p.getDirectory(),
+                    size(p.hasFreeBytes(), p.getFreeBytes(), "free disk space"),
+                    size(p.hasNeededBytes(), p.getNeededBytes(), "needed disk space"));
         }
 
         Response snapshotProgress(Proto.SnapshotProgress p) {

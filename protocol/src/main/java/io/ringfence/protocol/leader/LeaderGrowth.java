@@ -123,6 +123,12 @@ final class LeaderGrowth {
 
     private static String reason(GroupHeap heap, Growth growth) {
         HeapReading reading = heap.reading();
+        if (reading.disk().isPresent()) {
+            return heap.replica()
+                    + " is full: "
+                    + reading.disk().get().describe()
+                    + ". Free or enlarge that disk, or delete entities and take a snapshot";
+        }
         String figures =
                 (heap.replica() + " is full: it has used " + reading.percent() + " % of its heap")
                         + (" (" + reading.liveBytes() / MIB + " of ")

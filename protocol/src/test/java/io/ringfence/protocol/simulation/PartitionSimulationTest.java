@@ -84,7 +84,7 @@ class PartitionSimulationTest {
         "DELETION_BY_THE_TABLE, 6, no voter's replica is deleted",
         "BOOTSTRAP_BY_A_STALE_TABLE, 1, one leader an epoch",
         "DATA_AWAITS_THE_TABLE, 5, a partition with a majority serves",
-        "INITIAL_VOTERS_STAY, 1, the loss of one of three zones leaves the table a majority",
+        "INITIAL_VOTERS_STAY, 2, the loss of one of three zones leaves the table a majority",
         "READINESS_AWAITS_THE_TABLE, 5, a node whose requests would succeed takes traffic",
         "READINESS_AWAITS_ALL, 2, a node whose requests would succeed takes traffic"
     })

@@ -147,6 +147,12 @@ record GroupHealth(State state, String summary, List<String> missing) {
 
     static List<String> warnings(List<ReplicaStatus> replicas) {
         List<String> all = new ArrayList<>(heaps(replicas, false));
+        for (ReplicaStatus each : replicas) {
+            each.process()
+                    .filter(any -> each.reachable())
+                    .flatMap(process -> process.diskWarning(each.replica()))
+                    .ifPresent(all::add);
+        }
         clock(replicas).map(ClockStatus::warnings).ifPresent(all::addAll);
         all.addAll(DeliveryHealth.deadLetters(replicas));
         return all;

@@ -166,6 +166,7 @@ public final class StatusJson {
                 .and("heapMaxBytes", process.heapMaxBytes())
                 .and("diskFreeBytes", process.diskFreeBytes())
                 .and("diskBytes", process.diskBytes())
+                .and("diskLevel", process.diskLevel())
                 .and("page", process.page());
     }
 

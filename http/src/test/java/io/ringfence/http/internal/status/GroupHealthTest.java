@@ -184,6 +184,15 @@ class GroupHealthTest {
     }
 
     @Test
+    void aDiskWithoutRoomForEntitiesIsNamed() {
+        assertHealth(
+                List.of(R1, Replicas.withDisk(R2, 3), R3),
+                State.HEALTHY,
+                "Healthy: 3 of 3 replicas, 1 may fail. Warning: the disk of r2 is full, so its"
+                        + " entities take no more data");
+    }
+
+    @Test
     void theLastHeapOfAStoppedNodeIsNotShown() {
         assertHealth(
                 List.of(R1, R2, Replicas.withHeap(Replicas.unreachable("r3", 9_000), 3, 71)),

@@ -1,0 +1,64 @@
+package io.ringfence.entities;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.entities.Shop.Order;
+import io.ringfence.internal.memory.NodeDisk;
+import io.ringfence.protocol.message.HeapLevel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A group of entities on a node that assumes a full disk. */
+@Tag("ci")
+class FullDiskTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final long MIB = 1 << 20;
+
+    @Test
+    void aNodeWarnsAndThenRejectsNewEntitiesButNotDeletes(@TempDir Path directory)
+            throws InterruptedException {
+        String address = "127.0.0.1:" + TestPorts.free();
+        try (var host =
+                ReplicaSetup.of(Shop.group().withVoters("r1"), directory)
+                        .withOverrides(TestSettings.REPLICA)
+                        .withNode("r1", address)
+                        .withSeeds(address)
+                        .start()) {
+            var orders = host.entities(Order.class);
+            assume(host, 60 * MIB, HeapLevel.WARNING);
+            join(orders.submit(new Order.Move("a", Order.Status.PLACED), TIMEOUT)).orElseThrow();
+
+            assume(host, 45 * MIB, HeapLevel.FULL);
+            Order.Command another = new Order.Move("b", Order.Status.PLACED);
+            assertThat(join(orders.submit(another, TIMEOUT)))
+                    .asString()
+                    .contains("r1 is full: the disk of " + directory, "has 45 MiB free");
+            join(orders.submit(new Order.Close("a"), TIMEOUT)).orElseThrow();
+
+            assume(host, 100 * MIB, HeapLevel.ROOM);
+            join(orders.submit(another, TIMEOUT)).orElseThrow();
+        }
+    }
+
+    /** The leader learns the level with the acknowledgement of the next entry. */
+    private static void assume(ReplicaHost<?, ?> host, long freeBytes, HeapLevel level) {
+        NodeDisk disk = NodeDisk.of(host.system());
+        disk.assumeFreeBytes(freeBytes);
+        TestProbe.create(host.system())
+                .awaitAssert(TIMEOUT, () -> assertThat(disk.level()).isEqualTo(level));
+        join(host.entities(Order.class).submit(new Order.Close("none"), TIMEOUT)).orElseThrow();
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+}
