@@ -13,9 +13,24 @@ import java.util.OptionalLong
 import java.util.concurrent.CompletionStage
 import org.assertj.core.api.Assertions.assertThat
 
+val timeout: Duration = Duration.ofSeconds(60)
+
+fun <T> CompletionStage<T>.join(): T = toCompletableFuture().join()
+
+fun <T> CompletionStage<Outcome<T>>.done(): T = join().orElseThrow()
+
+/** Throws the last failure unless the check passes in time. */
+fun until(check: () -> Unit) {
+    val end = System.nanoTime() + timeout.toNanos()
+    while (System.nanoTime() - end < 0) {
+        if (runCatching(check).isSuccess) return
+        Thread.sleep(50)
+    }
+    check()
+}
+
 /** Releases follow each other on one data directory, with real nodes and PostgreSQL. */
 class GroupChecks {
-    private val timeout = Duration.ofSeconds(60)
     private val addresses = listOf("r1", "r2").associateWith { "127.0.0.1:${TestPorts.free()}" }
 
     private fun <C : Any> start(root: Path, node: String, settings: String, events: Shop<*, C, *>, type: Class<C>): Node<C> {
@@ -36,20 +51,6 @@ class GroupChecks {
         val host: ReplicaHost<C, String>, val events: GroupHandle<C, String>, val commands: GroupHandle<C, String>,
         val keyed: () -> HostedPartitions<C, String>,
     ) : AutoCloseable by host
-
-    private fun <T> CompletionStage<T>.join(): T = toCompletableFuture().join()
-
-    private fun <T> CompletionStage<Outcome<T>>.done(): T = join().orElseThrow()
-
-    /** Throws the last failure unless the check passes in time. */
-    private fun until(check: () -> Unit) {
-        val end = System.nanoTime() + timeout.toNanos()
-        while (System.nanoTime() - end < 0) {
-            if (runCatching(check).isSuccess) return
-            Thread.sleep(50)
-        }
-        check()
-    }
 
     private fun GroupHandle<*, *>.list(kind: Listing.Kind, path: String) =
         inspector().get().read(Listing(kind, path), Page("", OptionalLong.empty(), 50, 0)).join().toString()

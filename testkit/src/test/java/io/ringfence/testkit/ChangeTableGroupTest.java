@@ -3,6 +3,7 @@ package io.ringfence.testkit;
 import static io.ringfence.testkit.ChangeTable.Expected.REFUSED;
 import static io.ringfence.testkit.ChangeTable.Expected.WAITS;
 import static io.ringfence.testkit.ChangeTable.Expected.WORKS;
+import static io.ringfence.testkit.TableNode.assertWaits;
 import static io.ringfence.testkit.TableNode.await;
 import static io.ringfence.testkit.TableNode.done;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +13,6 @@ import io.ringfence.ReplicaStatus;
 import io.ringfence.TestPorts;
 import io.ringfence.api.Outcome;
 import io.ringfence.persistence.StartupException;
-import io.ringfence.protocol.Rejection;
 import io.ringfence.testkit.ChangeTable.Change;
 import io.ringfence.testkit.ChangeTable.Place;
 import io.ringfence.testkit.ChangeTable.Row;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -248,14 +247,6 @@ class ChangeTableGroupTest {
         stop("r1");
         done(nodes.get("r3").submit(Action.USE, UNCHANGED, WITHIN));
         assertHealthy();
-    }
-
-    private static void assertWaits(
-            CompletionStage<? extends Outcome<?>> request, String... words) {
-        Outcome<?> outcome = request.toCompletableFuture().join();
-        assertThat(outcome.toString()).contains(words);
-        Rejection why = ((Outcome.Rejected<?>) outcome).rejection();
-        assertThat(why.awaitsUpgrade()).as("%s", why).isTrue();
     }
 
     /** Every replica that runs applies all that is committed. */

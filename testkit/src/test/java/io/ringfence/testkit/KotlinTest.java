@@ -102,6 +102,11 @@ class KotlinTest {
         return checks("GroupChecks");
     }
 
+    @TestFactory
+    Stream<DynamicNode> entities() throws ClassNotFoundException {
+        return checks("EntityChecks");
+    }
+
     private static Stream<DynamicNode> checks(String name) throws ClassNotFoundException {
         return Stream.of(compiled.loadClass("shop." + name).getDeclaredMethods())
                 .filter(each -> each.getModifiers() == (Modifier.PUBLIC | Modifier.FINAL))

@@ -15,6 +15,7 @@ import io.ringfence.ReplicaStatus;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Outcome;
 import io.ringfence.outbox.Outbox;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.testkit.ChangeTable.Place;
 import io.ringfence.testkit.ChangeTable.Row;
@@ -85,6 +86,13 @@ final class TableNode implements AutoCloseable {
         return request.toCompletableFuture().join().orElseThrow();
     }
 
+    static void assertWaits(CompletionStage<? extends Outcome<?>> request, String... words) {
+        Outcome<?> outcome = request.toCompletableFuture().join();
+        assertThat(outcome.toString()).contains(words);
+        Rejection why = ((Outcome.Rejected<?>) outcome).rejection();
+        assertThat(why.awaitsUpgrade()).as("%s", why).isTrue();
+    }
+
     static void await(Runnable assertion) {
         long end = System.nanoTime() + WITHIN.toNanos();
         while (true) {
@@ -118,10 +126,10 @@ final class TableNode implements AutoCloseable {
         Adapter.toClassic(host.system())
                 .actorSelection("/system/ringfence-balance")
                 .tell(PoisonPill.getInstance(), ActorRef.noSender());
-        await(() -> handles().forEach(this::lead));
+        await(() -> handles().forEach(group -> lead(name, group)));
     }
 
-    private void lead(GroupHandle<?, ?> group) {
+    static void lead(String name, GroupHandle<?, ?> group) {
         Outcome<?> outcome = group.transfer(name, WITHIN).toCompletableFuture().join();
         assertThat(status(group).replicaRole()).as("%s", outcome).isEqualTo(ReplicaRole.LEADER);
         assertThat(group.serving()).isInstanceOf(ServingState.Serving.class);

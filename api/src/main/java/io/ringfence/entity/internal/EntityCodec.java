@@ -46,9 +46,13 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
             String kind = field.name().substring(AWAITED.length());
             return new Awaited(kinds.named(kind).decodeCommand(field.json()));
         }
-        return field.name().equals(QUERY)
-                ? QUERIES.decode(field.json())
-                : kinds.named(field.name()).decodeCommand(field.json());
+        if (!field.name().equals(QUERY)) {
+            return kinds.named(field.name()).decodeCommand(field.json());
+        }
+        EntityQuery query = QUERIES.decode(field.json());
+        // Throws for the kind of a later release, so that the rejection asks for an upgrade.
+        if (query instanceof EntityQuery.Read read) kinds.ofId(read.id());
+        return query;
     }
 
     @Override

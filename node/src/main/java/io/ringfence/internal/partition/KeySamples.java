@@ -5,9 +5,15 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineOfKinds;
 import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.api.internal.values.Fields;
+import io.ringfence.api.internal.values.KotlinClass;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,12 +64,25 @@ final class KeySamples {
                     Map.class,
                     Map.of());
 
+    private static final Map<Class<?>, Object> TIMES =
+            Map.of(
+                    Instant.class,
+                    Instant.EPOCH,
+                    LocalDate.class,
+                    LocalDate.EPOCH,
+                    Duration.class,
+                    Duration.ofSeconds(1));
+
     private final UnaryOperator<String> text;
 
     /** All that went into the sample, so that a changed record counts as another sample. */
     private final StringBuilder recipe = new StringBuilder();
 
-    private KeySamples(UnaryOperator<String> text) {
+    /** Other groups sample only records, because their initial nodes may run earlier builds. */
+    private final boolean ofEntities;
+
+    private KeySamples(UnaryOperator<String> text, boolean ofEntities) {
+        this.ofEntities = ofEntities;
         this.text = text;
     }
 
@@ -84,7 +103,8 @@ final class KeySamples {
                         : kinds(commands);
         for (Class<?> kind : declared) {
             for (UnaryOperator<String> text : TEXTS) {
-                if (new KeySamples(text).addTo(keys, machine, kind)) break;
+                if (new KeySamples(text, MachineOfKinds.in(machine).isPresent())
+                        .addTo(keys, machine, kind)) break;
             }
         }
         return keys;
@@ -120,6 +140,10 @@ final class KeySamples {
         Class<?> type = kinds(declared).get(0);
         recipe.append(field).append(':').append(type.getName()).append(' ');
         if (type.isRecord()) return depth < DEPTH_MAX ? record(type, depth) : null;
+        if (ofEntities && TIMES.containsKey(type)) return TIMES.get(type);
+        if (ofEntities && KotlinClass.of(type) != null) {
+            return depth < DEPTH_MAX ? kotlin(type, depth) : null;
+        }
         if (type.isEnum()) {
             Enum<?> first = (Enum<?>) type.getEnumConstants()[0];
             recipe.append(first.name());
@@ -134,6 +158,18 @@ final class KeySamples {
         if (type == long.class || type == Long.class) return (long) number;
         if (type == BigDecimal.class) return BigDecimal.valueOf(number);
         return type == UUID.class ? new UUID(number, number) : CONSTANTS.get(type);
+    }
+
+    private Object kotlin(Class<?> type, int depth) throws ReflectiveOperationException {
+        KotlinClass kotlin = KotlinClass.of(type);
+        if (kotlin.primary() == null) return null;
+        Object[] values = new Object[kotlin.primary().getParameterCount()];
+        for (Field field : Fields.of(type).stored()) {
+            int parameter = kotlin.property(field).parameter();
+            if (parameter < 0) continue;
+            values[parameter] = value(field.getType(), field.getName(), depth + 1);
+        }
+        return kotlin.primary().newInstance(values);
     }
 
     private Object record(Class<?> type, int depth) throws ReflectiveOperationException {

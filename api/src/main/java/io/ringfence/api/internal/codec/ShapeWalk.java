@@ -54,7 +54,7 @@ final class ShapeWalk {
     }
 
     /** Roles with different mappers may write one class differently. A kind may be a choice too. */
-    private record Known(JsonMapper mapper, JavaType type, Form form, String prefix) {}
+    private record Known(JsonMapper mapper, JavaType type, Form form) {}
 
     /**
      * The value of a field that is null and left out, which a reader of Kotlin may still reject.
@@ -70,7 +70,10 @@ final class ShapeWalk {
     private JsonMapper mapper;
     private int depth;
 
-    /** Precedes the names of an entity's types, which other kinds may use too. */
+    /**
+     * Precedes the names of an entity's types, which other kinds may use too. A class that several
+     * kinds share is named after the first, because it has only one set of stored defaults.
+     */
     private String prefix = "";
 
     static Collection<KotlinField> kotlinFieldsOf(JsonType<?> root) {
@@ -310,12 +313,12 @@ final class ShapeWalk {
 
     /** Null unless the type has been described in that form. */
     private String known(JavaType type, Form form) {
-        return names.get(new Known(mapper, type, form, prefix));
+        return names.get(new Known(mapper, type, form));
     }
 
     private String newName(JavaType type, Form form) {
         String name = unique(prefix + type.getRawClass().getSimpleName());
-        names.put(new Known(mapper, type, form, prefix), name);
+        names.put(new Known(mapper, type, form), name);
         return name;
     }
 

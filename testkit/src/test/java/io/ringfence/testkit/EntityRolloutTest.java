@@ -1,0 +1,217 @@
+package io.ringfence.testkit;
+
+import static io.ringfence.testkit.TableNode.await;
+import static io.ringfence.testkit.TableNode.done;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringfence.Group;
+import io.ringfence.GroupHandle;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.ReplicaStatus;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.entities.Shop;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.EntityClient;
+import io.ringfence.machines.Suite.State;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.testkit.Cards.Load;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Releases of a group of entities follow each other on three nodes with PostgreSQL. */
+@Tag("ci")
+class EntityRolloutTest {
+    private static final Duration WITHIN = TableNode.WITHIN;
+    private static final Duration ROLLOUT = Duration.ofMinutes(10);
+    private static final Group<?, Object, ?> FIRST = release(new Cards.First());
+    private static final Group<?, Object, ?> NEXT = release(new Ordering(), new Shop.Stock());
+
+    private static final Load NEW_FIELD = new Load("noted", 1, "gift");
+    private static final Load NEW_MESSAGE = new Load("ordering", 100, null);
+    private static final Shop.Stock.Add NEW_KIND = new Shop.Stock.Add("tea", 1);
+
+    private record Node(ReplicaHost<?, ?> host, Group<?, Object, ?> group) {
+        GroupHandle<Object, ?> partition() {
+            var replica = host.partitioned(group).current().flatMap(all -> all.replica(0));
+            return replica.orElseThrow(() -> new AssertionError("the partition has not started"));
+        }
+
+        ReplicaStatus status() {
+            return partition().status().toCompletableFuture().join();
+        }
+    }
+
+    /** The seeds, of which r3 is the first. */
+    private final Map<String, String> addresses = new TreeMap<>(Comparator.reverseOrder());
+
+    private final Map<String, Node> nodes = new ConcurrentSkipListMap<>();
+    @TempDir Path root;
+
+    private static final class Ordering extends Cards.Noted {
+        @Override
+        public Decision<Load, Long> decide(State state, Context context, Load command) {
+            return command.equals(NEW_MESSAGE)
+                    ? send(NEW_KIND).reply(0L)
+                    : super.decide(state, context, command);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // a group of entities takes the commands of all its kinds
+    private static Group<?, Object, ?> release(Entity<?, ?, ?, ?>... kinds) {
+        return (Group<?, Object, ?>) Group.of("cards", kinds).withVoters(TableNode.VOTERS);
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.values().parallelStream().forEach(node -> node.host().close());
+    }
+
+    @Test
+    void additionsWaitForAllNodesAndLossesAreRefused() {
+        TableNode.VOTERS.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
+        List.copyOf(addresses.keySet()).parallelStream().forEach(node -> start(node, FIRST));
+        done(firstClient("r3").submit(new Load("idle", 7, null), WITHIN));
+        assertEqualSnapshots();
+
+        assertRefused(release(new Cards.WithoutOwner()), "card:State.owner", "cannot be retired");
+        otherKeysAreRefused();
+
+        start("r1", NEXT);
+        // The partition may return to r1, which it prefers, when that node comes up.
+        await(this::aNewKindWaitsForAnOldLeader);
+        aNewLeaderCommitsOnlyWhatAllCanRead();
+
+        start("r1", FIRST);
+        lead("r1");
+        assertThat(done(firstClient("r1").state("reordered", WITHIN)))
+                .isEqualTo(new Cards.First.State("reordered", 3));
+
+        start("r1", NEXT);
+        allThatWaitedGoesOnAfterTheLastNode();
+        assertRefused(release(new Ordering()), "the kind of entity stock was removed");
+    }
+
+    private void aNewKindWaitsForAnOldLeader() {
+        lead("r3");
+        assertWaits(NEW_KIND, "does not know the kind of entity");
+        TableNode.assertWaits(stocks().state("tea", WITHIN), "does not know the kind of entity");
+    }
+
+    private void aNewLeaderCommitsOnlyWhatAllCanRead() {
+        lead("r1");
+        assertWaits(NEW_KIND, "the kind of entity stock");
+        assertWaits(NEW_MESSAGE, "a message has the kind of entity stock");
+        assertWaits(NEW_FIELD, "the state has the field card:State.note");
+        done(firstClient("r3").submit(new Load("reordered", 3, null), WITHIN));
+        assertEqualSnapshots();
+    }
+
+    private void allThatWaitedGoesOnAfterTheLastNode() {
+        var cards = nodes.get("r1").host().entities(Ordering.class);
+        lead("r3");
+        var added =
+                stocks().submitAndAwait(NEW_KIND, ROLLOUT, items -> items > 0)
+                        .toCompletableFuture();
+        start("r2", NEXT);
+        lead("r1");
+        var noted = cards.submit(NEW_FIELD, ROLLOUT).toCompletableFuture();
+        var sent = cards.submit(NEW_MESSAGE, ROLLOUT).toCompletableFuture();
+        done(cards.submit(new Load("plain", 1, null), WITHIN));
+        assertThat(List.of(added, noted, sent)).noneMatch(each -> each.isDone());
+
+        start("r3", NEXT);
+
+        List.of(added, noted, sent).forEach(TableNode::done);
+        done(stocks().await("tea", WITHIN, items -> items == 2));
+        assertThat(done(cards.state("noted", WITHIN)).note()).isEqualTo("gift");
+        assertThat(done(cards.state("idle", WITHIN)))
+                .isEqualTo(new Cards.Noted.State(7, null, "idle"));
+        assertEqualSnapshots();
+    }
+
+    private EntityClient<Cards.First.State, Load, Long> firstClient(String node) {
+        return nodes.get(node).host().entities(Cards.First.class);
+    }
+
+    private EntityClient<Long, Shop.Stock.Command, Long> stocks() {
+        return nodes.get("r1").host().entities(Shop.Stock.class);
+    }
+
+    /** Without a session, so that the rejection is not retried. */
+    private void assertWaits(Object command, String why) {
+        TableNode.assertWaits(nodes.get("r1").partition().submit(command, WITHIN), why, "r2, r3");
+    }
+
+    private void assertRefused(Group<?, Object, ?> release, String... words) {
+        assertThatThrownBy(() -> start("r1", release))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContainingAll(words);
+    }
+
+    private void otherKeysAreRefused() {
+        start("r1", release(new Cards.OtherKeys()));
+        ReplicaHost<?, ?> host = nodes.get("r1").host();
+        await(
+                () ->
+                        assertThat(host.readiness().toCompletableFuture().join().reason())
+                                .contains("The key of a command cannot change"));
+    }
+
+    private void assertEqualSnapshots() {
+        var at = done(nodes.get("r3").partition().snapshot(WITHIN));
+        await(
+                () -> {
+                    List<ReplicaStatus> all = nodes.values().stream().map(Node::status).toList();
+                    assertThat(all)
+                            .allMatch(
+                                    each ->
+                                            each.snapshot().equals(at)
+                                                    && each.quarantine().isEmpty());
+                    assertThat(nodes.keySet().stream().map(this::files).distinct()).hasSize(1);
+                });
+    }
+
+    /** An entity file is named by the index and the digest of its snapshot. */
+    private List<String> files(String node) {
+        String[] names = root.resolve(node).resolve("entities/cards-0").toFile().list();
+        assertThat(names).hasSize(1);
+        return List.of(names);
+    }
+
+    private void lead(String name) {
+        Node node = nodes.get(name);
+        await(() -> TableNode.lead(name, node.partition()));
+    }
+
+    /** Stops the node first, if it runs. */
+    private void start(String node, Group<?, Object, ?> release) {
+        if (nodes.containsKey(node)) nodes.remove(node).host().close();
+        try {
+            ReplicaHost<?, ?> host =
+                    ReplicaSetup.of(release, root.resolve(node))
+                            .withOverrides(
+                                    TestSettings.QUICK_CLUSTER.withFallback(TestSettings.REPLICA))
+                            .withNode(node, addresses.get(node))
+                            .withSeeds(addresses.values().toArray(String[]::new))
+                            .start();
+            nodes.put(node, new Node(host, release));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+}
