@@ -28,6 +28,9 @@ public final class Entities {
 
     private record Writes(long done, long failed, long longestMillis) {
         static Writes of(List<String> words) {
+            if (!words.get(1).equals("0")) {
+                print("  a write failed: %s", String.join(" ", words.subList(3, words.size())));
+            }
             return new Writes(
                     Long.parseLong(words.get(0)),
                     Long.parseLong(words.get(1)),

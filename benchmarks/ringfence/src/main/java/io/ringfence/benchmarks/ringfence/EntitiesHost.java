@@ -32,6 +32,7 @@ public final class EntitiesHost {
     private final LongAdder failed = new LongAdder();
     private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
     private final Semaphore window = new Semaphore(OUTSTANDING);
+    private volatile Outcome<?> failure;
     private Thread writer;
     private volatile boolean writing;
 
@@ -129,7 +130,7 @@ public final class EntitiesHost {
         if (outcome instanceof Outcome.Done) {
             done.increment();
         } else {
-            if (failed.sum() == 0) System.err.println("a write failed: " + outcome);
+            failure = outcome;
             failed.increment();
         }
         window.release();
@@ -147,12 +148,17 @@ public final class EntitiesHost {
         return figures();
     }
 
-    /** Since the last call: the writes that were done, those that failed, and the longest in ms. */
+    /**
+     * Since the last call: the writes that were done, those that failed, and the longest in ms. The
+     * last failure follows.
+     */
     private String figures() {
         return done.sumThenReset()
                 + " "
                 + failed.sumThenReset()
                 + " "
-                + longestNanos.getThenReset() / 1_000_000;
+                + longestNanos.getThenReset() / 1_000_000
+                + " "
+                + failure;
     }
 }
