@@ -216,6 +216,8 @@
                                     | EntryId | HeldLease | KeyValue | Lease | Listing | NotDone | Operation | Outcome
                                     | PutOption | Registry | RegistryClient | Rejection | Session | Timestamps
                                     | Transaction | TransactionResult | Watch).java]</include>
+                                <include>%regex[(?x)io/ringfence/entity/(package-info | Entity | EntityClient
+                                    | EntityMessage).java]</include>
                                 <include>%regex[(?x)io/ringfence/fence/(package-info | TermFenceFile | TermFenceTable
                                     | TokenFenceTable).java]</include>
                                 <include>%regex[(?x)io/ringfence/http/(package-info | HttpListening | OperatorHttp
@@ -227,7 +229,7 @@
                                     | RegistryCommand | RegistryReply | Suite | TimestampCommand | TimestampReply
                                     | Transaction | TransactionReply | WriterLease).java]</include>
                                 <include>%regex[(?x)io/ringfence/outbox/(package-info | DeliveryPolicy | Outbox | OutboxStatus
-                                    | Published).java]</include>
+                                    | EntityOutbox | Published).java]</include>
                                 <include>%regex[(?x)io/ringfence/persistence/(package-info | Database).java]</include>
                                 <include>%regex[(?x)io/ringfence/protocol/(package-info | EntryId | Index | MemberChange
                                     | Members | NamedMembers | Rejection | ReplicaId | ServingState | Term | TermFence
@@ -235,7 +237,7 @@
                                 <include>%regex[(?x)io/ringfence/spring/(package-info | ReplicaSetupCustomizer
                                     | RingfenceAutoConfiguration | RingfenceTest).java]</include>
                                 <include>%regex[(?x)io/ringfence/testkit/(package-info | MachineCheck
-                                    | MachineRun | PartitionedRun).java]</include>
+                                    | EntityCheck | EntityRun | MachineRun | PartitionedRun).java]</include>
                             </sourceFileIncludes>
                         </configuration>
                         <executions>

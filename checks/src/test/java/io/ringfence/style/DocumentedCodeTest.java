@@ -67,6 +67,7 @@ class DocumentedCodeTest {
             import com.typesafe.config.*;
             import io.ringfence.*;
             import io.ringfence.api.*;
+            import io.ringfence.entity.*;
             import io.ringfence.fence.*;
             import io.ringfence.http.OperatorHttp;
             import io.ringfence.outbox.*;
