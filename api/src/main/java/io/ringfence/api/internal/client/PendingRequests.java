@@ -110,6 +110,9 @@ public final class PendingRequests<T> {
     private long nowMillis;
     private long roomPollAtMillis = Long.MIN_VALUE;
 
+    /** Why requests wait for room in the log, until they are offered again. */
+    private Optional<String> lackOfRoom = Optional.empty();
+
     /**
      * @param first a random number, so that late responses to an earlier instance match no request
      * @param unsentReason the reason given for a request that was never sent
@@ -142,16 +145,23 @@ public final class PendingRequests<T> {
         bytes += WaitingBytes.of(request);
         long id = ++last;
         long deadline = nowMillis + request.within().toMillis();
-        fresh.add(
+        PendingRequest<T> added =
                 new PendingRequest<>(
-                        id,
-                        request,
-                        deadline,
-                        Optional.empty(),
-                        unsentReason,
-                        nowMillis,
-                        0,
-                        false));
+                        id, request, deadline, Optional.empty(), unsentReason, nowMillis, 0, false);
+        // A session rejects its commands once too many have overtaken an earlier one.
+        if (lackOfRoom.isPresent()
+                && request.operation().session().isPresent()
+                && hasTimeToWait(added)) {
+            paused.put(
+                    id,
+                    added.moved(Optional.empty(), lackOfRoom.get(), roomPollAtMillis, 0, false));
+        } else {
+            fresh.add(added);
+        }
+    }
+
+    private boolean hasTimeToWait(PendingRequest<T> pending) {
+        return pending.deadlineMillis() - nowMillis > 2 * ROOM_POLL_MILLIS;
     }
 
     /** The receiver's backlog is full. That is why requests wait, until the next are assigned. */
@@ -196,7 +206,8 @@ public final class PendingRequests<T> {
     /** Gives up before the deadline, at which a request in flight would be unknown. */
     private void awaitRoom(PendingRequest<T> pending, Outcome<Payload> outcome) {
         String reason = ((Outcome.Rejected<Payload>) outcome).rejection().reason();
-        if (pending.deadlineMillis() - nowMillis > 2 * ROOM_POLL_MILLIS) {
+        if (hasTimeToWait(pending)) {
+            lackOfRoom = Optional.of(reason);
             paused.put(pending.id(), pending.declined(reason, nextRoomPollMillis()));
         } else {
             Rejection overloaded = new Rejection.Overloaded(ROOM_POLL_MILLIS, reason, false);
@@ -325,6 +336,7 @@ public final class PendingRequests<T> {
     public void expire(long nowMillis) {
         this.nowMillis = nowMillis;
         moveFreshToWaiting();
+        if (roomPollAtMillis <= nowMillis) lackOfRoom = Optional.empty();
         if (isNothingDue()) return;
         for (PendingRequest<T> late : overdue()) {
             long id = late.id();

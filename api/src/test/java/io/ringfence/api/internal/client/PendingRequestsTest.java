@@ -86,6 +86,32 @@ class PendingRequestsTest {
         assertThat(pendingRequests.bytes()).isZero();
     }
 
+    /** A session rejects its commands once too many have passed an earlier one. */
+    @Test
+    void aSessionsNewCommandsDoNotOvertakeOneThatWaitsForRoom() {
+        pendingRequests.add(numbered(1), 0);
+        long first = pendingRequests.assignAllTo("L1").get(0).id();
+        pendingRequests.settle(
+                first, new Outcome.Rejected<>(new Rejection.Overloaded(0, "no room", false)));
+
+        pendingRequests.add(numbered(2), 300);
+        assertThat(pendingRequests.assignAllTo("L1")).isEmpty();
+        pendingRequests.expire(300);
+        pendingRequests.add(numbered(3), 300);
+
+        assertThat(pendingRequests.assignAllTo("L1"))
+                .extracting(each -> each.id())
+                .containsExactly(first, first + 1, first + 2);
+    }
+
+    private ClientRequest numbered(long sequence) {
+        InSession session = new InSession(EntryId.of(1, 1), sequence, 1);
+        return new ClientRequest(
+                new Operation.Command(Payload.EMPTY, Optional.of(session), Metadata.NONE),
+                WITHIN,
+                outcomes::add);
+    }
+
     @Test
     void requestsThatWaitForRoomAreOfferedTogetherAndTheOldestFirst() {
         Outcome<Payload> noRoom =
