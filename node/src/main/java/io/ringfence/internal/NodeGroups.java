@@ -226,6 +226,7 @@ public final class NodeGroups {
         TypeProblems.log(group);
         GroupTypes types = types(group);
         var table = local(tableOf(group), types::forTable);
+        hosted.tableStarted();
         GroupTypes activated = table.running().shared().types();
         NodePartitions<C, R> partitions =
                 new NodePartitions<>(

@@ -17,6 +17,7 @@ public final class HostedGroups {
     private final Set<String> started = new HashSet<>();
     private final Set<String> ended = new HashSet<>();
     private final AtomicInteger partitions = new AtomicInteger();
+    private final AtomicInteger tables = new AtomicInteger();
     private volatile int count;
 
     public HostedGroups(ActorSystem<?> system) {
@@ -38,9 +39,14 @@ public final class HostedGroups {
         partitions.decrementAndGet();
     }
 
-    /** The number of replicas, at least one. */
+    /** One of the started groups is a placement table, whose buffers stay almost empty. */
+    public void tableStarted() {
+        tables.incrementAndGet();
+    }
+
+    /** The number of replicas that divide the node's memory, at least one. */
     public int count() {
-        return count + partitions.get();
+        return Math.max(1, count - tables.get() + partitions.get());
     }
 
     /**
