@@ -85,12 +85,7 @@ public final class Transfer
                     ? refund(s, c.reason())
                     : finish(now, Status.FAILED, c.reason());
         }
-        return switch (s.status()) {
-            case DEBITING -> s.order().cents() > LIMIT_CENTS ? hold(s) : credit(s, now);
-            case CREDITING -> finish(now, Status.DONE, "");
-            case REFUNDING -> finish(now, Status.FAILED, s.failure());
-            default -> throw new IllegalStateException("this transfer expects no booking");
-        };
+        return booked(s, now);
     }
 
     @Override
@@ -106,6 +101,15 @@ public final class Transfer
         if (order.cents() < 1) throw new IllegalArgumentException("the amount must be positive");
         return send(new Account.Debit(order.from(), order.cents(), order.id()))
                 .persist(new Started(order, now.plus(order.within())), Status.DEBITING);
+    }
+
+    private Decision<Event, Status> booked(State s, Instant now) {
+        return switch (s.status()) {
+            case DEBITING -> s.order().cents() > LIMIT_CENTS ? hold(s) : credit(s, now);
+            case CREDITING -> finish(now, Status.DONE, "");
+            case REFUNDING -> finish(now, Status.FAILED, s.failure());
+            default -> throw new IllegalStateException("this transfer expects no booking");
+        };
     }
 
     private Decision<Event, Status> hold(State s) {
