@@ -5,6 +5,7 @@ import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import com.typesafe.config.ConfigFactory;
 import io.ringfence.CapturedLog;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
@@ -23,6 +24,8 @@ import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.internal.Contexts;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.protocol.EntryId;
@@ -41,6 +44,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -114,7 +118,11 @@ class ReadAheadTest {
         String address = "127.0.0.1:" + TestPorts.free();
         host =
                 ReplicaSetup.of(group, directory)
-                        .withOverrides(TestSettings.REPLICA)
+                        .withOverrides(
+                                ConfigFactory.parseString(
+                                                "ringfence { heap.budget = 128 MiB,"
+                                                        + " leader.election-timeout = 1 s }")
+                                        .withFallback(TestSettings.REPLICA))
                         .withNode("r1", address)
                         .withSeeds(address)
                         .withOutbox(
@@ -284,6 +292,33 @@ class ReadAheadTest {
                 .map(TestMember::done)
                 .containsOnly(1L);
         assertThat(epochNow()).isEqualTo(epoch);
+    }
+
+    @Test
+    void queriesThatWaitForTheDiskAreBounded() {
+        GroupContext shared = Contexts.of(partition);
+        String key = "k".repeat(500);
+        long room = shared.budget().bytes(MemoryBudget.Buffer.READS) / key.length();
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        beforeRead(disk::join);
+        var queries =
+                LongStream.rangeClosed(0, room)
+                        .mapToObj(n -> stocks.state(key, TIMEOUT).toCompletableFuture())
+                        .toList();
+        try {
+            await(
+                    () ->
+                            assertThat(queries)
+                                    .anyMatch(
+                                            query ->
+                                                    String.valueOf(query.getNow(null))
+                                                            .contains("reads from disk")));
+        } finally {
+            disk.complete(null);
+        }
+
+        assertThat(done(queries.get(0))).isZero();
+        queries.forEach(CompletableFuture::join);
     }
 
     @Test

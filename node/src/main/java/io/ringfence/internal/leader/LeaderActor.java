@@ -51,6 +51,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.leader.ClockReport;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderDecision;
@@ -213,7 +214,17 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         if (steppingDown) return flushOrStop();
         shared.published().candidates().end(state, input.get(0)).ifPresent(this::perform);
         if (stopRequested) return flushOrStop();
-        List<Message> messages = ticks.withTickIfStale(state, input);
+        try {
+            step(ticks.withTickIfStale(state, input));
+        } catch (StateUnavailable e) {
+            // A restart in place would win its election, and fail again until the file is repaired.
+            handOver(e.getMessage());
+            stopRequested = true;
+        }
+        return flushOrStop();
+    }
+
+    private void step(List<Message> messages) {
         LeaderDecision decision = rules.on(ticks.current(state, messages), messages);
         RuleLog.decided(logger(), state.id(), messages, decision);
         boolean phaseChanged = decision.state().phase() != state.phase();
@@ -227,7 +238,6 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         ticks.afterStep(state, drain.started());
         pacing.afterStep(state);
         ReadAhead.afterStep(state, tellLoaded);
-        return flushOrStop();
     }
 
     private void perform(LeaderAction action) {

@@ -32,7 +32,7 @@ import java.util.Optional;
 /**
  * Runs an event-sourced state machine's command handler on the leader's thread. Anything that it
  * throws rejects the command, even a JVM error: the state is immutable, and no replica repeats the
- * decision. Only {@link StateUnavailable} passes through, and restarts the leader.
+ * decision. Only {@link StateUnavailable} passes through, and stops the leader.
  *
  * @param bytesMax the maximum total size of one command's events, effects and reply
  * @param stepsMillis the sum of all clock steps before the entries that it decides

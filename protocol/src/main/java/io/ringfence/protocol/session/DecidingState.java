@@ -96,7 +96,7 @@ public record DecidingState<S>(
             return Optional.empty();
         }
 
-        /** Compares the sizes of two states. Never throws. */
+        /** Compares the sizes of two states. Throws only if a read from disk fails. */
         default Growth growth(S before, S after) {
             return Growth.UNKNOWN;
         }
