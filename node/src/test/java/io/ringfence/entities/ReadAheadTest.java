@@ -179,8 +179,9 @@ class ReadAheadTest {
         AtomicInteger reads = new AtomicInteger();
         beforeRead(
                 () -> {
-                    if (reads.incrementAndGet() == number)
+                    if (reads.incrementAndGet() == number) {
                         throw new StateUnavailable("a bad sector");
+                    }
                 });
     }
 

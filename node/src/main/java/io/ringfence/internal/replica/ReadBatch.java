@@ -103,8 +103,9 @@ final class ReadBatch {
     boolean offer(String id) {
         RuntimeException failure = failures.get(id);
         if (failure instanceof StateUnavailable e) throw e;
-        if (failure != null)
+        if (failure != null) {
             throw new StateUnavailable("an entity cannot be read: " + failure, failure);
+        }
         EntityFiles.Loaded entity = loaded.get(id);
         return entity != null && entity.offer();
     }

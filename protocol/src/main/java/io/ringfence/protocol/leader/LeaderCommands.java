@@ -138,8 +138,9 @@ final class LeaderCommands {
         Replication r = s.replication().orElseThrow();
         long stamp = LeaderClock.timeMillis(s);
         boolean ready = isReady(r.deferred(), s.clock().nowMillis());
-        if (ready)
+        if (ready) {
             stamp = Math.max(r.log().stampMillis(), r.deferred().inRound(stamp).roundMillis());
+        }
         return awaitsRead(r, stamp, ready);
     }
 
