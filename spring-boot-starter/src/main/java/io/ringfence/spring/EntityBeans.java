@@ -13,7 +13,6 @@ import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.StartupException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
@@ -27,12 +26,12 @@ record EntityBeans(MachineBeans machines) {
         return machines.singletons(Entity.class).toList();
     }
 
-    /** Empty without such beans, and then {@code partitions} is not asked. */
-    Optional<Group<?, ?, ?>> group(IntSupplier partitions) {
+    /** Empty without such beans. */
+    Optional<Group<?, ?, ?>> group(int partitions) {
         if (names().isEmpty()) return Optional.empty();
         Entity<?, ?, ?, ?>[] kinds =
                 names().stream().map(this::kind).toArray(Entity<?, ?, ?, ?>[]::new);
-        return Optional.of(Group.of(GROUP, kinds).withPartitions(partitions.getAsInt()));
+        return Optional.of(Group.of(GROUP, kinds).withPartitions(partitions));
     }
 
     private Entity<?, ?, ?, ?> kind(String bean) {

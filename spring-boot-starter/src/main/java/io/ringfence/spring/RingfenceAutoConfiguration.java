@@ -169,7 +169,7 @@ public final class RingfenceAutoConfiguration {
         private static ReplicaSetup<?, ?> setup(StarterNode node, MachineBeans machines) {
             List<Group<?, ?, ?>> groups = new ArrayList<>();
             for (String name : machines.names()) groups.add(machines.group(name, node::partitions));
-            new EntityBeans(machines).group(node::partitions).ifPresent(groups::add);
+            new EntityBeans(machines).group(node.entityPartitions()).ifPresent(groups::add);
             ReplicaSetup<?, ?> setup = null;
             for (Group<?, ?, ?> each : groups) {
                 Group<?, ?, ?> group = each.withVoters(node.voters());

@@ -148,6 +148,10 @@ final class StarterNode implements AutoCloseable {
                         + " nodes that you expect. It can never change");
     }
 
+    int entityPartitions() {
+        return node.getInt("partitions") == 0 && temporary.isEmpty() ? 1 : partitions();
+    }
+
     List<String> voters() {
         return voters;
     }
