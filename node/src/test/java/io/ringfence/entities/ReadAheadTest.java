@@ -331,6 +331,21 @@ class ReadAheadTest {
     }
 
     @Test
+    void aLeaderWhoseReadNeverReturnsIsReplaced() {
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        AtomicInteger reads = new AtomicInteger();
+        beforeRead(
+                () -> {
+                    if (reads.incrementAndGet() == 1) disk.join();
+                });
+        try {
+            assertThat(entry(add("hung")).epoch()).isGreaterThan(epoch);
+        } finally {
+            disk.complete(null);
+        }
+    }
+
+    @Test
     void aFailedReadParksNoMessage() {
         done(add("tea"));
         moveToDisk();
@@ -356,7 +371,7 @@ class ReadAheadTest {
             assertThat(log.text()).doesNotContain("alarm/unread");
         }
         assertThat(done(alarms.state("unread", TIMEOUT))).isOne();
-        assertThat(epochNow()).isGreaterThan(epoch);
+        assertThat(status().last().epoch()).isGreaterThan(epoch);
     }
 
     @Test

@@ -288,6 +288,8 @@ public final class Machine<S, C, R> {
      */
     Optional<Reply<R>> apply(Entry entry) {
         Optional<Reply<R>> reply = reply(entry);
+        // An offer for any other kind of entry would block the offer for the next decision.
+        if (!(entry.content() instanceof Content.Decided)) shared.decisions().after(entry.id());
         applied = entry.id();
         stampMillis = entry.stampMillis();
         stepsMillis += entry.stepMillis();

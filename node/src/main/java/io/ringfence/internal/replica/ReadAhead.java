@@ -95,7 +95,10 @@ public final class ReadAhead<C> {
 
     private boolean isLoaded(Object state, String id) {
         loading = loading && !batch.orElseThrow().isDone();
-        if (loading) return false;
+        if (loading) {
+            batch.orElseThrow().requireProgress();
+            return false;
+        }
         return ((EntityMap) state).isInMemory(id) || (batch.isPresent() && batch.get().offer(id));
     }
 

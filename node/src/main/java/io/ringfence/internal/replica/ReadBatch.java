@@ -23,6 +23,9 @@ final class ReadBatch {
     private static final int THREADS_MAX = 16;
     private static final long SLOW_NANOS = 200_000;
 
+    /** A disk that completes no read for this long has failed, and is not just slow. */
+    private static final long HUNG_SECONDS = 10;
+
     /** A batch ends early once it holds this much. */
     private static final long BYTES_MAX = 1 << 20;
 
@@ -36,6 +39,7 @@ final class ReadBatch {
     private final Map<String, RuntimeException> failures = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger readers = new AtomicInteger();
+    private volatile long progressNanos = System.nanoTime();
 
     private ReadBatch(EntityFiles files, Collection<String> ids, Runnable onDone) {
         this.files = files;
@@ -73,7 +77,8 @@ final class ReadBatch {
             for (String id = unread.poll(); id != null; id = unread.poll()) {
                 long begun = System.nanoTime();
                 read(id);
-                boolean slow = System.nanoTime() - begun > SLOW_NANOS;
+                progressNanos = System.nanoTime();
+                boolean slow = progressNanos - begun > SLOW_NANOS;
                 if (slow && !unread.isEmpty() && readers.get() < THREADS_MAX / 2) addReader();
             }
         } finally {
@@ -89,6 +94,20 @@ final class ReadBatch {
         } catch (RuntimeException e) {
             failures.put(id, e);
         }
+    }
+
+    /** Throws {@link StateUnavailable} if the disk hangs. */
+    void requireProgress() {
+        if (isDone()
+                || System.nanoTime() - progressNanos < TimeUnit.SECONDS.toNanos(HUNG_SECONDS)) {
+            return;
+        }
+        throw new StateUnavailable(
+                "the disk of "
+                        + files.directory()
+                        + " has completed no read for "
+                        + HUNG_SECONDS
+                        + " s");
     }
 
     boolean isDone() {
