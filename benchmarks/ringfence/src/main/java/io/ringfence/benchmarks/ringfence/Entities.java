@@ -19,6 +19,10 @@ public final class Entities {
     private static final List<String> PARTS = List.of("steady", "full", "wipe", "kills");
     private static final int NODES = 3;
     private static final int HEAP_MEBIBYTES = 256;
+
+    /** A larger heap needs fewer snapshots, so the entities are created sooner. */
+    private static final int FILLING_MEBIBYTES = 2_048;
+
     private static final int MANY = 5_000_000;
     private static final int FEW = 10_000;
     private static final int FILL_STEP = 500_000;
@@ -87,7 +91,7 @@ public final class Entities {
     }
 
     private static PartitionsCluster newCluster() throws IOException {
-        return new PartitionsCluster(EntitiesHost.class, NODES, false, HEAP_MEBIBYTES);
+        return new PartitionsCluster(EntitiesHost.class, NODES, false, FILLING_MEBIBYTES);
     }
 
     private Entities fill() throws IOException, InterruptedException {
@@ -99,6 +103,8 @@ public final class Entities {
             print("  %,d entities: %s", to, writes.in(secondsSince(startNanos)));
             if (writes.failed() > 0) throw new IOException("not all entities were created");
         }
+        snapshot();
+        cluster.restartAll(HEAP_MEBIBYTES);
         return this;
     }
 
@@ -147,7 +153,7 @@ public final class Entities {
         try (PartitionsCluster small = newCluster()) {
             Entities few = new Entities(small, FEW).fill();
             many.snapshot();
-            few.snapshot();
+
             List<Kill> ofMany = new ArrayList<>();
             List<Kill> ofFew = new ArrayList<>();
             for (int turn = 0; turn < TURNS; turn++) {
@@ -168,7 +174,7 @@ public final class Entities {
                 what, MANY, FEW, large, small, large / small);
     }
 
-    /** Gives both clusters equally long logs to replay. */
+    /** Leaves no log to replay. */
     private void snapshot() throws IOException, InterruptedException {
         long index = Long.parseLong(cluster.ask(leader(), "snapshot").get(0));
         for (int node = 0; node < NODES; node++)

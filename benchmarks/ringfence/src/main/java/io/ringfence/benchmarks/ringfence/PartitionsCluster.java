@@ -26,7 +26,7 @@ final class PartitionsCluster implements AutoCloseable {
     private final Class<?> application;
     private final Process[] hosts;
     private final boolean partitioned;
-    private final int heapMebibytes;
+    private int heapMebibytes;
     private Process service;
 
     PartitionsCluster(int nodes, boolean partitioned, int heapMebibytes) throws IOException {
@@ -50,6 +50,14 @@ final class PartitionsCluster implements AutoCloseable {
         System.err.println("starting " + this);
         for (int node = 0; node < size(); node++) start(node);
         awaitEven();
+    }
+
+    /** Stops all nodes, and starts them with another heap. */
+    void restartAll(int mebibytes) throws IOException, InterruptedException {
+        Stream.of(hosts).forEach(Process::destroy);
+        Stream.of(hosts).forEach(host -> host.onExit().join());
+        heapMebibytes = mebibytes;
+        startAll();
     }
 
     void start(int node) throws IOException {
