@@ -42,12 +42,14 @@ public final class Shop {
 
         @Override
         public Decision<Counted, Long> decide(Long items, Context context, Command command) {
-            if (command instanceof Add c)
+            if (command instanceof Add c) {
                 return Decision.persist(new Counted(c.items()), items + c.items());
+            }
             Take c = (Take) command;
             if (c.items() < 0) throw new IllegalArgumentException("a negative number of items");
-            if (c.items() > items)
+            if (c.items() > items) {
                 return send(new Order.Move(c.order(), Order.Status.REFUSED)).reply(items);
+            }
             return send(new Order.Move(c.order(), Order.Status.FILLED))
                     .persist(new Counted(-c.items()), items - c.items());
         }
@@ -116,8 +118,9 @@ public final class Shop {
                         .publish("orders")
                         .persist(new Placed(c.article()), Status.PLACED);
             }
-            if (command instanceof Move c)
+            if (command instanceof Move c) {
                 return Decision.publish("orders").persist(new Moved(c.to()), c.to());
+            }
             if (command instanceof Expire c) {
                 return Decision.schedule("expiry", context.time().plusMillis(c.afterMillis()))
                         .reply(state.status());

@@ -22,8 +22,9 @@ public final class Kinds {
     /** Throws {@link IllegalArgumentException} unless the kinds can be told apart. */
     Kinds(Stream<Kind<?, ?, ?, ?>> kinds) {
         all = kinds.sorted(Comparator.comparing(Kind::name)).toList();
-        if (all.isEmpty())
+        if (all.isEmpty()) {
             throw new IllegalArgumentException("a group needs at least one kind of entity");
+        }
         for (Kind<?, ?, ?, ?> kind : all) {
             if (byName.put(kind.name(), kind) != null) {
                 throw new IllegalArgumentException(

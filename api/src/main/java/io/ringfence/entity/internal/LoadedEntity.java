@@ -44,8 +44,9 @@ final class LoadedEntity<S, C, E, R> {
             Decision<E, R> decision, List<String> waiting) {
         EntityReply reply = new EntityReply.Reply(kind.name(), decision.reply());
         Effects own = decision.effects();
-        if (own.isEmpty())
+        if (own.isEmpty()) {
             return new Decision<>(events(decision.events(), Write.PUT, waiting), reply);
+        }
         Effects effects = outgoing(decision);
         if (own.messages().contains(Deletion.DELETE_ENTITY)) {
             if (own.timers().values().stream().anyMatch(Optional::isPresent)) {

@@ -57,8 +57,8 @@ final class Plan {
             defaultValue = "ringfence,ringfence-http,zookeeper,jraft",
             description =
                     "Of ringfence, ringfence-http, ringfence-client, ringfence-client-tls,"
-                        + " ringfence-events, ringfence-sessions, ringfence-entities,"
-                        + " ringfence-delayed, zookeeper, jraft (default: ${DEFAULT-VALUE}).")
+                            + " ringfence-events, ringfence-sessions, ringfence-entities,"
+                            + " ringfence-delayed, zookeeper, jraft (default: ${DEFAULT-VALUE}).")
     private List<String> systems;
 
     @Option(

@@ -119,6 +119,7 @@ final class EntityFile implements Closeable {
     }
 
     /** The last page whose first key is not after that key; -1 if there is none. */
+    @SuppressWarnings("ByteBufferBackingArray") // the index wraps a whole array
     int pageOf(byte[] key) {
         int low = 0;
         int high = rows.length - 1;

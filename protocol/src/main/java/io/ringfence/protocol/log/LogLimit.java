@@ -15,8 +15,9 @@ public record LogLimit(long bytes, boolean failing, long savedBytes) {
         if (bytes < 1 || bytes > Long.MAX_VALUE / 4) {
             throw new IllegalArgumentException("invalid limit of a log: " + bytes + " bytes");
         }
-        if (savedBytes < 0)
+        if (savedBytes < 0) {
             throw new IllegalArgumentException("invalid saved room: " + savedBytes + " bytes");
+        }
     }
 
     public LogLimit(long bytes, boolean failing) {

@@ -632,8 +632,9 @@ final class SimCluster {
         traceLine("! the leader at " + n + " cannot read its state");
         for (Message m : messages) {
             if (m instanceof Local.Propose p) ledger.onOutcome(p.request(), "unknown: no state");
-            if (m instanceof MachineMessage.Acknowledge a)
+            if (m instanceof MachineMessage.Acknowledge a) {
                 ledger.onOutcome(a.request(), "unknown: no state");
+            }
         }
         stopLeading(n, "a read failed");
         placement.onRestart(n);

@@ -177,8 +177,9 @@ public final class Entities {
     /** Leaves no log to replay. */
     private void snapshot() throws IOException, InterruptedException {
         long index = Long.parseLong(cluster.ask(leader(), "snapshot").get(0));
-        for (int node = 0; node < NODES; node++)
+        for (int node = 0; node < NODES; node++) {
             await(node, replica -> replica.snapshot() >= index);
+        }
     }
 
     /** The restart lasts from the start of the JVM until its replica has applied the whole log. */
