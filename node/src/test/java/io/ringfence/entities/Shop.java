@@ -6,6 +6,7 @@ import io.ringfence.api.Decision;
 import io.ringfence.entity.Entity;
 
 /** Two kinds of entity for tests: an order takes its items from a stock. */
+@SuppressWarnings("SameNameButDifferent") // each kind nests its own types
 public final class Shop {
     private Shop() {}
 

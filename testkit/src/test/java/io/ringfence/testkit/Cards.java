@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** Releases of one kind of entity, which differ in their states. */
+@SuppressWarnings("SameNameButDifferent") // each kind nests its own types
 final class Cards {
     private Cards() {}
 

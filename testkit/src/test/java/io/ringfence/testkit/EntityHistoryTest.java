@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SuppressWarnings("SameNameButDifferent") // each kind nests its own types
 class EntityHistoryTest {
     @TempDir Path folder;
 

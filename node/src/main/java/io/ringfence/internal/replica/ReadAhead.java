@@ -16,7 +16,6 @@ import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.session.DecidingState;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -38,7 +37,7 @@ public final class ReadAhead<C> {
 
     private final EventSourcedMachine<?, C, ?, ?> machine;
     private final EntityFiles files;
-    private Map<Payload, Decoded<C>> decoded = new IdentityHashMap<>();
+    private IdentityHashMap<Payload, Decoded<C>> decoded = new IdentityHashMap<>();
     private Optional<ReadBatch> batch = Optional.empty();
 
     /** Nothing proceeds during a batch, so that its requests are also replicated together. */
