@@ -233,7 +233,7 @@ public final class NodeGroups {
                         new PartitionHost<>(
                                 system,
                                 (EventSourcedMachine<?, C, ?, R>)
-                                        activated.withDefaults(group.machine()),
+                                        activated.withDefaults(forThisNode(group.machine())),
                                 group.partitions(),
                                 group.voters(),
                                 table.running(),
@@ -250,6 +250,14 @@ public final class NodeGroups {
         table.guardMembers(partitions::whyNot);
         reachability.delayDowning(ELECTIONS);
         return partitions;
+    }
+
+    @SuppressWarnings("unchecked") // an equal state machine has the same types
+    private <S, C, R> StateMachine<S, C, R> forThisNode(StateMachine<S, C, R> machine) {
+        Optional<EntityMachine> entities = EntityMachine.in(machine);
+        if (entities.isEmpty() || tree.groups().get().inspector()) return machine;
+        return (StateMachine<S, C, R>)
+                new EventSourcedMachine<>(entities.get().loggingOnlyPublishedEvents());
     }
 
     /** Partitions take no part in downing or in the balancing of other groups' leaders. */

@@ -9,7 +9,7 @@ import java.util.List;
  * carries the result, so a replica applies it without the user's code, and without reading its
  * disk.
  *
- * @param event the JSON of the user's event; empty if the decision changes only timers, or deletes
+ * @param event the JSON of the user's event; empty if the decision has none, or if it is not logged
  * @param value a {@link StoredEntity}. That of a deletion is only for watches, and is the state
  *     after the decision's events, if it has any
  */
@@ -18,8 +18,10 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value) {
     public enum Write {
         /** A later event of the decision has the result. */
         NONE('N'),
-        /** Stores the value, or removes the entity if the value is empty. */
+        /** Stores a new state. */
         PUT('P'),
+        /** Stores the same state with other timers, or removes the entity if the value is empty. */
+        TIMERS('T'),
         DELETE('D');
 
         private static final List<Write> ALL = List.of(values());

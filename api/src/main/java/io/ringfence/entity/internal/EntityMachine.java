@@ -28,19 +28,28 @@ import java.util.stream.Collectors;
 public final class EntityMachine
         implements MachineOfKinds<EntityMap, Object, EntityEvent, EntityReply> {
     private final Kinds kinds;
+    private final boolean logsAllEvents;
 
-    private EntityMachine(Kinds kinds) {
+    private EntityMachine(Kinds kinds, boolean logsAllEvents) {
         this.kinds = kinds;
+        this.logsAllEvents = logsAllEvents;
     }
 
     /** Throws {@link IllegalArgumentException} if the kinds cannot share a group. */
     public static EntityMachine of(List<? extends Entity<?, ?, ?, ?>> kinds) {
-        return new EntityMachine(new Kinds(kinds.stream().map(Kind::of)));
+        return new EntityMachine(new Kinds(kinds.stream().map(Kind::of)), true);
     }
 
     /** Empty unless the state machine is that of a group of entities. */
     public static Optional<EntityMachine> in(StateMachine<?, ?, ?> machine) {
         return MachineOfKinds.in(machine).map(EntityMachine.class::cast);
+    }
+
+    /**
+     * An equal state machine for a node without an inspector, which alone reads the other events.
+     */
+    public EntityMachine loggingOnlyPublishedEvents() {
+        return new EntityMachine(kinds, false);
     }
 
     public Kinds kinds() {
@@ -65,7 +74,8 @@ public final class EntityMachine
             EntityMap entities, Context context, Object command) {
         if (command instanceof Awaited awaited) return decideAwaited(entities, context, awaited);
         Kind<?, ?, ?, ?> kind = kinds.taking(command);
-        return new LoadedEntity<>(kind, kind.idOf(command), entities).decide(context, command);
+        return new LoadedEntity<>(kind, kind.idOf(command), entities, logsAllEvents)
+                .decide(context, command);
     }
 
     private Decision<EntityEvent, EntityReply> decideAwaited(
@@ -78,14 +88,14 @@ public final class EntityMachine
 
     /** Whether watches learn of the event. The others only store the names of timers. */
     private static boolean isChange(EntityEvent event) {
-        return event.hasEvent() || event.write() == EntityEvent.Write.DELETE;
+        return event.write() != EntityEvent.Write.TIMERS;
     }
 
     @Override
     public Decision<EntityEvent, EntityReply> onTimer(
             EntityMap entities, Context context, String timer) {
         String id = EntityIds.ownerOf(timer);
-        return new LoadedEntity<>(kinds.ofId(id), id, entities)
+        return new LoadedEntity<>(kinds.ofId(id), id, entities, logsAllEvents)
                 .onTimer(context, EntityIds.nameOf(timer));
     }
 
@@ -93,7 +103,8 @@ public final class EntityMachine
     public EntityMap apply(EntityMap entities, EntityEvent event) {
         return switch (event.write()) {
             case NONE -> entities;
-            case PUT -> entities.with(event.id(), event.value().length == 0 ? null : event.value());
+            case PUT, TIMERS ->
+                    entities.with(event.id(), event.value().length == 0 ? null : event.value());
             case DELETE -> entities.with(event.id(), null);
         };
     }
@@ -175,7 +186,9 @@ public final class EntityMachine
             Object own = null;
             if (event.hasEvent() && role.equals(ReleaseTypes.EVENTS)) {
                 own = kind.event(event.event());
-            } else if (event.hasEvent() && event.write() != EntityEvent.Write.NONE) {
+            } else if (role.equals(ReleaseTypes.STATE)
+                    && isChange(event)
+                    && event.value().length > 0) {
                 own = kind.state(StoredEntity.of(event.value()).state());
             }
             return Optional.of(new KindTypes.Part(kind.name(), own));
@@ -197,7 +210,8 @@ public final class EntityMachine
 
     @Override
     public EntityMachine with(Supplier<MissingFields> stored) {
-        return new EntityMachine(new Kinds(kinds.all().stream().map(kind -> kind.with(stored))));
+        return new EntityMachine(
+                new Kinds(kinds.all().stream().map(kind -> kind.with(stored))), logsAllEvents);
     }
 
     private List<Entity<?, ?, ?, ?>> entities() {

@@ -9,6 +9,7 @@ import io.ringfence.api.internal.Deletion;
 import io.ringfence.entity.internal.EntityEvent.Write;
 import io.ringfence.entity.internal.store.EntityMap;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +22,10 @@ final class LoadedEntity<S, C, E, R> {
     private final String id;
     private final StoredEntity stored;
     private final S state;
+    private final boolean logsAllEvents;
 
-    LoadedEntity(Kind<S, C, E, R> kind, String id, EntityMap entities) {
+    LoadedEntity(Kind<S, C, E, R> kind, String id, EntityMap entities, boolean logsAllEvents) {
+        this.logsAllEvents = logsAllEvents;
         this.kind = kind;
         this.id = id;
         this.stored = StoredEntity.of(entities.get(id));
@@ -45,7 +48,7 @@ final class LoadedEntity<S, C, E, R> {
         EntityReply reply = new EntityReply.Reply(kind.name(), decision.reply());
         Effects own = decision.effects();
         if (own.isEmpty()) {
-            return new Decision<>(events(decision.events(), Write.PUT, waiting), reply);
+            return new Decision<>(events(decision, Write.PUT, waiting), reply);
         }
         Effects effects = outgoing(decision);
         if (own.messages().contains(Deletion.DELETE_ENTITY)) {
@@ -54,7 +57,7 @@ final class LoadedEntity<S, C, E, R> {
                         "a decision that deletes its entity cannot schedule a timer");
             }
             for (String name : waiting) effects = effects.cancel(EntityIds.timer(id, name));
-            return effects.persistAll(events(decision.events(), Write.DELETE, List.of()), reply);
+            return effects.persistAll(events(decision, Write.DELETE, List.of()), reply);
         }
         SortedSet<String> timers = new TreeSet<>(waiting);
         for (Map.Entry<String, Optional<Instant>> timer : own.timers().entrySet()) {
@@ -66,7 +69,7 @@ final class LoadedEntity<S, C, E, R> {
                 effects = effects.cancel(key);
             }
         }
-        return effects.persistAll(events(decision.events(), Write.PUT, List.copyOf(timers)), reply);
+        return effects.persistAll(events(decision, Write.PUT, List.copyOf(timers)), reply);
     }
 
     /** The messages and the outboxes. An outbox gets only the user's events. */
@@ -80,23 +83,21 @@ final class LoadedEntity<S, C, E, R> {
         return effects;
     }
 
-    private List<EntityEvent> events(List<E> own, Write write, List<String> timers) {
-        if (own.isEmpty()) return withoutEvents(write, timers);
-        EntityEvent[] events = new EntityEvent[own.size()];
+    private List<EntityEvent> events(Decision<E, R> decision, Write write, List<String> timers) {
+        if (decision.events().isEmpty()) return withoutEvents(write, timers);
+        boolean logged = logsAllEvents || !decision.effects().outboxes().isEmpty();
+        List<EntityEvent> events = new ArrayList<>(1);
+        byte[] last = Frames.NONE;
         S after = state;
-        for (int i = 0; i < events.length; i++) {
-            Kind.Written<E> event = kind.writeEvent(own.get(i));
+        for (E own : decision.events()) {
+            if (last.length > 0) events.add(new EntityEvent(id, last, Write.NONE, Frames.NONE));
+            Kind.Written<E> event = kind.writeEvent(own);
             after = requireNonNull(kind.entity().apply(after, event.read()), "apply returned null");
-            events[i] =
-                    i < events.length - 1
-                            ? new EntityEvent(id, event.json(), Write.NONE, Frames.NONE)
-                            : new EntityEvent(
-                                    id,
-                                    event.json(),
-                                    write,
-                                    new StoredEntity(kind.writeState(after), timers).value());
+            if (logged) last = event.json();
         }
-        return List.of(events);
+        byte[] value = new StoredEntity(kind.writeState(after), timers).value();
+        events.add(new EntityEvent(id, last, write, value));
+        return events;
     }
 
     private List<EntityEvent> withoutEvents(Write write, List<String> timers) {
@@ -104,6 +105,6 @@ final class LoadedEntity<S, C, E, R> {
         if (deletesState) return List.of(new EntityEvent(id, Frames.NONE, write, Frames.NONE));
         if (timers.equals(stored.timers())) return List.of();
         byte[] value = new StoredEntity(stored.state(), timers).value();
-        return List.of(new EntityEvent(id, Frames.NONE, Write.PUT, value));
+        return List.of(new EntityEvent(id, Frames.NONE, Write.TIMERS, value));
     }
 }

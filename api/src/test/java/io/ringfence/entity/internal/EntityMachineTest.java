@@ -226,6 +226,23 @@ class EntityMachineTest {
     }
 
     @Test
+    void withoutAnInspectorOnlyPublishedEventsAreLogged() {
+        EntityMachine lean = adapter.loggingOnlyPublishedEvents();
+        notes.next = Decision.persistAll(List.of("x", "y"), 0);
+        List<EntityEvent> events = lean.decide(entities, NOW, new Run("a")).events();
+        entities = machine.fold(entities, events);
+
+        assertThat(events).extracting(EntityEvent::hasEvent).containsExactly(false);
+        assertThat(state("notes/a")).isEqualTo(List.of("x", "y"));
+        assertThat(lean.change(entities, NOW, events, entities)).isPresent();
+
+        notes.next = Decision.publish("mail").persistAll(List.of("x", "y"), 0);
+        assertThat(lean.decide(entities, NOW, new Run("a")).events())
+                .extracting(EntityEvent::hasEvent)
+                .containsExactly(true, true);
+    }
+
+    @Test
     void aKindNeedsNoReply() {
         assertThat(adapter.problems()).isEmpty();
         assertThat(machine.codec().decodeReply(submit(new Ping("a")).reply().toByteArray()))

@@ -25,7 +25,7 @@ record EntityJson(EntityMachine machine) {
         return value instanceof EntityReply.Reply reply ? reply.value() : value;
     }
 
-    /** Without the event of a decision that only changes timers, or only deletes. */
+    /** Only the events that contain one of the user's. */
     List<Payload> usersEvents(List<Payload> events) {
         return events.stream().filter(each -> event(each).hasEvent()).toList();
     }
