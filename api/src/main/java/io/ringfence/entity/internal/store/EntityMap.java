@@ -1,12 +1,13 @@
 package io.ringfence.entity.internal.store;
 
-import io.ringfence.api.HashTrieMap;
 import io.ringfence.protocol.effects.StateUnavailable;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /**
  * The stored values of a partition's entities by id: recent changes in the heap, over the replica's
@@ -18,26 +19,48 @@ import java.util.Map;
  */
 @SuppressWarnings("ReferenceEquality") // tables have an identity
 public final class EntityMap {
-    static final byte[] DELETED = new byte[0];
-
     /** What a change takes in the heap besides its id and its value. */
-    private static final int OVERHEAD_BYTES = 96;
+    private static final int OVERHEAD_BYTES = 48;
 
-    /** The changes after the count {@code from}. */
-    private record Changes(HashTrieMap<String, byte[]> byId, long from, long bytes) {
+    /** Limits the pause in which a log's arrays grow. */
+    private static final int LAYER_CHANGES_MAX = 1 << 20;
+
+    /**
+     * The changes after the count {@code from}: the first {@code length} of a log, and then the
+     * last one. That stays out of the shared log, because a leader may still reject its decision.
+     *
+     * @param lastKey null if there are no changes
+     */
+    private record Changes(
+            long from, ChangeLog log, int length, byte[] lastKey, byte[] lastValue, long bytes) {
         static Changes after(long count) {
-            return new Changes(HashTrieMap.empty(), count, 0);
+            return new Changes(count, new ChangeLog(), 0, null, null, 0);
         }
 
-        Changes with(String id, byte[] value) {
-            long others = bytes - heapBytes(id, byId.get(id));
-            if (value == null && from == 0) return new Changes(byId.minus(id), from, others);
-            byte[] stored = value == null ? DELETED : value;
-            return new Changes(byId.plus(id, stored), from, others + heapBytes(id, stored));
+        Changes with(byte[] key, byte[] value) {
+            long more = bytes + OVERHEAD_BYTES + key.length + value.length;
+            return lastKey == null
+                    ? new Changes(from, log, 0, key, value, more)
+                    : new Changes(
+                            from,
+                            log.with(length, lastKey, lastValue),
+                            length + 1,
+                            key,
+                            value,
+                            more);
         }
 
-        private static long heapBytes(String id, byte[] value) {
-            return value == null ? 0 : OVERHEAD_BYTES + encodedBytes(id, value);
+        byte[] get(byte[] key, long hash) {
+            return Arrays.equals(key, lastKey) ? lastValue : log.get(length, key, hash);
+        }
+
+        /** Those after that count: see {@link ChangeLog#export}. */
+        LongStream export(long count, List<byte[]> chunks) {
+            long skipped = Math.max(0, count - from);
+            if (lastKey == null || skipped > length) return LongStream.empty();
+            return LongStream.concat(
+                    log.export((int) skipped, length, chunks),
+                    new ChangeLog().with(0, lastKey, lastValue).export(0, 1, chunks));
         }
     }
 
@@ -103,7 +126,7 @@ public final class EntityMap {
      */
     public byte[] get(String id) {
         byte[] changed = changed(id);
-        if (changed != null) return changed == DELETED ? null : changed;
+        if (changed != null) return changed == ChangeLog.DELETED ? null : changed;
         while (true) {
             EntityTable table = table(floor());
             try {
@@ -129,11 +152,13 @@ public final class EntityMap {
     }
 
     private byte[] changed(String id) {
-        byte[] found = newest.byId().get(id);
+        byte[] key = EntityPages.key(id);
+        long hash = ChangeLog.hash(key);
+        byte[] found = newest.get(key, hash);
         for (int i = 0; found == null && i < layers.size(); i++) {
             Changes changes = layers.get(i).changes;
             if (changes == null) break;
-            found = changes.byId().get(id);
+            found = changes.get(key, hash);
         }
         return found;
     }
@@ -163,7 +188,8 @@ public final class EntityMap {
 
     /** Stores a value, or deletes the entity if that is null. Never reads the table. */
     public EntityMap with(String id, byte[] value) {
-        Changes changes = newest.with(id, value);
+        Changes changes =
+                newest.with(EntityPages.key(id), value == null ? ChangeLog.DELETED : value);
         List<Layer> needed = uncovered();
         if (!isFull(changes, needed)) return new EntityMap(source, count + 1, changes, needed, id);
         List<Layer> more = new ArrayList<>(needed);
@@ -182,6 +208,7 @@ public final class EntityMap {
         if (source == null) return false;
         long keptBytes = source.keptBytes();
         return keptBytes == 0
+                || changes.length() == LAYER_CHANGES_MAX
                 || (changes.bytes() > keptBytes && changes.bytes() > bytesOf(earlier) / 4);
     }
 
@@ -230,18 +257,24 @@ public final class EntityMap {
         return EntityPages.records(count, scan(""));
     }
 
+    /** Sorts only the changes that the current table lacks. */
     private EntityScan scan(String from) {
-        List<Map.Entry<String, byte[]>> all = new ArrayList<>(newest.byId().entrySet());
+        List<Changes> all = new ArrayList<>(List.of(newest));
         for (Layer layer : layers) {
             Changes changes = layer.changes;
             if (changes == null) break;
-            all.addAll(changes.byId().entrySet());
+            all.add(changes);
         }
-        all.removeIf(change -> change.getKey().compareTo(from) < 0);
-        // The sort is stable, so the newest change of an id stays first.
-        all.sort(Map.Entry.comparingByKey());
-        long floor = floor();
-        return new EntityScan(from, all, () -> table(floor));
+        long floor = all.get(all.size() - 1).from();
+        EntityTable table = source == null ? null : source.current();
+        long covered = fits(table, floor) ? table.count() : floor;
+        List<byte[]> chunks = new ArrayList<>();
+        Collections.reverse(all);
+        long[] addresses =
+                all.stream().flatMapToLong(changes -> changes.export(covered, chunks)).toArray();
+        byte[] fromKey = EntityPages.key(from);
+        return new EntityScan(
+                fromKey, new SortedChanges(chunks, addresses, fromKey), () -> table(covered));
     }
 
     /** Reads all entities, unless the counts differ. */

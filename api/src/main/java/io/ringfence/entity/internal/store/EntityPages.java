@@ -97,7 +97,7 @@ public final class EntityPages {
         Cursor each = scan.peek();
         ByteBuffer page = each.size() > PAGE_BYTES ? ByteBuffer.allocate(each.size()) : buffer;
         for (; each != null && each.size() <= page.remaining(); each = scan.peek()) {
-            page.put(each.bytes, each.start, each.size());
+            each.copyTo(page);
             scan.skip();
         }
         return Arrays.copyOf(page.array(), page.position());
@@ -118,6 +118,14 @@ public final class EntityPages {
             bytes = page;
             limit = length;
             end = 0;
+            advance();
+        }
+
+        /** Moves to the entity at that offset. */
+        void openAt(byte[] entities, int offset) {
+            bytes = entities;
+            limit = entities.length;
+            end = offset;
             advance();
         }
 
@@ -168,8 +176,26 @@ public final class EntityPages {
             return new IllegalArgumentException("a page ends inside an entity");
         }
 
-        private int size() {
+        int size() {
             return end - start;
+        }
+
+        void copyTo(ByteBuffer target) {
+            target.put(bytes, start, size());
+        }
+
+        boolean isSame(Cursor other) {
+            return Arrays.equals(bytes, start, end, other.bytes, other.start, other.end);
+        }
+
+        /** Unsigned; -1 after the end of the key. */
+        int keyByte(int position) {
+            return keyAt + position < valueAt ? bytes[keyAt + position] & 0xff : -1;
+        }
+
+        int compareTo(Cursor other) {
+            return Arrays.compareUnsigned(
+                    bytes, keyAt, valueAt, other.bytes, other.keyAt, other.valueAt);
         }
 
         int compareTo(byte[] key) {

@@ -4,7 +4,6 @@ import io.ringfence.entity.internal.store.EntityPages.Cursor;
 import io.ringfence.protocol.effects.StateUnavailable;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.function.Supplier;
@@ -15,14 +14,12 @@ import java.util.function.Supplier;
  */
 @SuppressWarnings("ReferenceEquality") // tables and cursors have an identity
 final class EntityScan implements Iterator<Map.Entry<String, byte[]>> {
-    private final List<Map.Entry<String, byte[]>> changes;
+    private final SortedChanges changes;
     private final Supplier<EntityTable> tables;
     private final Cursor stored = new Cursor();
-    private final Cursor changed = new Cursor();
-    private int nextChange;
 
-    /** The key of the next change; null after the last. */
-    private byte[] changedKey;
+    /** The next change; null after the last. */
+    private Cursor changed;
 
     private EntityTable table;
     private int nextPage;
@@ -34,35 +31,37 @@ final class EntityScan implements Iterator<Map.Entry<String, byte[]>> {
     private Cursor peeked;
 
     /**
-     * @param changes sorted, with the newest first among those of one id
      * @param tables supplies a table that fits the changes, or null if they are complete
      */
-    EntityScan(String from, List<Map.Entry<String, byte[]>> changes, Supplier<EntityTable> tables) {
+    EntityScan(byte[] fromKey, SortedChanges changes, Supplier<EntityTable> tables) {
         this.changes = changes;
         this.tables = tables;
-        this.resumeKey = EntityPages.key(from);
-        this.changedKey = keyOfNextChange();
+        this.resumeKey = fromKey;
+        this.changed = changes.next();
     }
 
     /** The next entity, which is valid until {@link #skip}; null after the last. */
     Cursor peek() {
         while (peeked == null) {
             while (!stored.isValid() && !tableEnded) readPage();
-            if (tableEnded && changedKey == null) return null;
+            if (tableEnded && changed == null) return null;
             int order = order();
             if (order == 0) skipStored();
-            peeked = order < 0 ? stored : takeChange();
+            if (order < 0) peeked = stored;
+            else if (changes.isDeletion()) changed = changes.next();
+            else peeked = changed;
         }
         return peeked;
     }
 
     private int order() {
         if (tableEnded) return 1;
-        return changedKey == null ? -1 : stored.compareTo(changedKey);
+        return changed == null ? -1 : stored.compareTo(changed);
     }
 
     void skip() {
         if (peeked == stored) skipStored();
+        else changed = changes.next();
         peeked = null;
     }
 
@@ -71,23 +70,6 @@ final class EntityScan implements Iterator<Map.Entry<String, byte[]>> {
         if (stored.isValid()) return;
         byte[] last = stored.key();
         resumeKey = Arrays.copyOf(last, last.length + 1);
-    }
-
-    /** Null for a deletion. */
-    private Cursor takeChange() {
-        Map.Entry<String, byte[]> change = changes.get(nextChange++);
-        while (nextChange < changes.size()
-                && changes.get(nextChange).getKey().equals(change.getKey())) {
-            nextChange++;
-        }
-        changed.set(changedKey, change.getValue());
-        changedKey = keyOfNextChange();
-        return change.getValue() == EntityMap.DELETED ? null : changed;
-    }
-
-    private byte[] keyOfNextChange() {
-        if (nextChange == changes.size()) return null;
-        return EntityPages.key(changes.get(nextChange).getKey());
     }
 
     /** A page is read before any change after the last page is taken, so no key comes twice. */

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
 
 class EntitySnapshotsTest {
     private static final HexFormat HEX = HexFormat.of();
@@ -57,6 +60,38 @@ class EntitySnapshotsTest {
         assertThat(records(state))
                 .map(record -> record.length)
                 .containsExactly(9, 8_192, 3, 10_004, 3);
+    }
+
+    /** The states share their arrays, and their keys share prefixes of all lengths. */
+    @Test
+    void statesThatBranchFromEachOtherKeepTheirOwnEntities() {
+        Random random = new Random(1);
+        List<EntityMap> states = new ArrayList<>(List.of(EntityMap.empty()));
+        List<TreePMap<String, String>> models = new ArrayList<>(List.of(TreePMap.empty()));
+        for (int step = 1; step < 2_000; step++) {
+            int parent = Math.max(0, step - 1 - (random.nextInt(10) == 0 ? random.nextInt(5) : 0));
+            String id = "k".repeat(random.nextInt(10)) + "\0aé\uffff".substring(random.nextInt(5));
+            String value =
+                    random.nextInt(4) == 0
+                            ? null
+                            : "ab".repeat(random.nextInt(3) * random.nextInt(200));
+            states.add(states.get(parent).with(id, value == null ? null : HEX.parseHex(value)));
+            models.add(
+                    value == null
+                            ? models.get(parent).minus(id)
+                            : models.get(parent).plus(id, value));
+        }
+        for (int step = 0; step < states.size(); step += 7) {
+            EntityMap state = states.get(step);
+            assertThat(state.from(""))
+                    .toIterable()
+                    .map(each -> Map.entry(each.getKey(), HEX.formatHex(each.getValue())))
+                    .isEqualTo(List.copyOf(models.get(step).entrySet()));
+            models.get(step)
+                    .forEach(
+                            (id, value) ->
+                                    assertThat(state.get(id)).isEqualTo(HEX.parseHex(value)));
+        }
     }
 
     @Test
