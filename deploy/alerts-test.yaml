@@ -148,6 +148,23 @@ tests:
         exp_samples:
           - {labels: '{instance="a", severity="ticket"}', value: 1}
 
+  - name: the disk of entities fills up
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_disk_level{instance="a"}', values: 0x9 1x9 3x9}
+    alert_rule_test:
+      - {eval_time: 12m, alertname: RingfenceEntityDiskFilling, exp_alerts: []}
+      - {eval_time: 19m, alertname: RingfenceEntityDiskFull, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 16m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceEntityDiskFilling", alertstate="firing"})
+        exp_samples:
+          - {labels: '{instance="a", severity="ticket"}', value: 1}
+      - eval_time: 21m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceEntityDiskFull", alertstate="firing"})
+        exp_samples:
+          - {labels: '{instance="a", severity="page"}', value: 1}
+
   - name: a heap is full
     interval: 1m
     input_series:

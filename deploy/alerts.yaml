@@ -56,6 +56,13 @@ groups:
             nodes one at a time with a larger heap.
           manual: docs/operate/memory.md#what-a-full-group-accepts
 
+      - alert: RingfenceEntityDiskFull
+        expr: ringfence_disk_level >= 3
+        labels: {severity: page}
+        annotations:
+          summary: The entities of {{ $labels.instance }} reject new data. Free or enlarge the disk of that node.
+          manual: docs/operate/memory.md#the-disk-of-entities
+
   - name: ringfence-tickets
     rules:
       - alert: RingfenceHeapFilling
@@ -67,6 +74,14 @@ groups:
             The live heap of {{ $labels.instance }} has passed the warning mark. Delete data, or give the nodes a
             larger heap before they are full.
           manual: docs/operate/memory.md#the-live-heap
+
+      - alert: RingfenceEntityDiskFilling
+        expr: ringfence_disk_level >= 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: The entities of {{ $labels.instance }} are running out of room. Free or enlarge the disk of that node.
+          manual: docs/operate/memory.md#the-disk-of-entities
 
       # The leader reports the replica, so this also fires when its target has vanished.
       - alert: RingfenceReplicaDown

@@ -67,14 +67,18 @@ public record ProcessStatus(
                 Optional.empty());
     }
 
+    /** Whether the node's groups of entities reject the commands that add data. */
+    public boolean isDiskFull() {
+        return diskLevel >= HeapLevel.FULL.number();
+    }
+
     /** A human-readable sentence about the disk of that replica; empty while it has room. */
     public Optional<String> diskWarning(String replica) {
         if (diskLevel == HeapLevel.ROOM.number()) return Optional.empty();
-        boolean full = diskLevel >= HeapLevel.FULL.number();
         return Optional.of(
                 "the disk of "
                         + replica
-                        + (full
+                        + (isDiskFull()
                                 ? " is full, so its entities take no more data"
                                 : " is running out of room for its entities"));
     }

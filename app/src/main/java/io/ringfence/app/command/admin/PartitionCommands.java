@@ -243,7 +243,11 @@ public final class PartitionCommands {
                             .filter(row -> !shortage(row).isEmpty())
                             .map(row -> row.path("name").asText() + " " + shortage(row))
                             .collect(Collectors.joining("; "));
-            if (!waiting.isEmpty()) return waiting + ". Add a node, or raise the heaps";
+            if (!waiting.isEmpty()) {
+                return waiting
+                        + ". Add a node, or raise the heaps. A node whose disk is short of room for"
+                        + " its entities reports 0 MB";
+            }
             boolean placed =
                     items(rows)
                             .flatMap(row -> items(row.path("nodes")))

@@ -65,7 +65,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
                     .degradedBy("Snapshots fail", failingSnapshots(replicas))
                     .degradedBy("Outboxes are blocked", DeliveryHealth.blockedOutboxes(replicas))
                     .degradedBy("Tasks have not returned", DeliveryHealth.overdueTasks(replicas))
-                    .full(heaps(replicas, true))
+                    .full(shortages(replicas, true))
                     .warning(warnings(replicas));
         }
         if (serving instanceof ServingState.NotServing s) return notServing(s, List.of());
@@ -124,17 +124,20 @@ record GroupHealth(State state, String summary, List<String> missing) {
         return new GroupHealth(State.DEGRADED, longer.replace("Healthy:", "Degraded:"), missing);
     }
 
-    /** A sentence for each node that is full, or else for each that is filling up. */
-    static List<String> heaps(List<ReplicaStatus> replicas, boolean full) {
-        return replicas.stream()
-                .flatMap(
-                        each ->
-                                each
-                                        .heap()
-                                        .filter(heap -> heap.isFull() == full)
-                                        .flatMap(heap -> heap.warning(each.replica()))
-                                        .stream())
-                .toList();
+    /** A sentence for each heap and disk that is full, or else for each that is filling up. */
+    static List<String> shortages(List<ReplicaStatus> replicas, boolean full) {
+        List<String> all = new ArrayList<>();
+        for (ReplicaStatus each : replicas) {
+            each.heap()
+                    .filter(heap -> heap.isFull() == full)
+                    .flatMap(heap -> heap.warning(each.replica()))
+                    .ifPresent(all::add);
+            each.process()
+                    .filter(process -> each.reachable() && process.isDiskFull() == full)
+                    .flatMap(process -> process.diskWarning(each.replica()))
+                    .ifPresent(all::add);
+        }
+        return all;
     }
 
     /** Comes first in the summary, because clients notice it. */
@@ -146,13 +149,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
     }
 
     static List<String> warnings(List<ReplicaStatus> replicas) {
-        List<String> all = new ArrayList<>(heaps(replicas, false));
-        for (ReplicaStatus each : replicas) {
-            each.process()
-                    .filter(any -> each.reachable())
-                    .flatMap(process -> process.diskWarning(each.replica()))
-                    .ifPresent(all::add);
-        }
+        List<String> all = new ArrayList<>(shortages(replicas, false));
         clock(replicas).map(ClockStatus::warnings).ifPresent(all::addAll);
         all.addAll(DeliveryHealth.deadLetters(replicas));
         return all;

@@ -78,7 +78,7 @@ public record PartitionsStatus(
 
     private List<String> problems() {
         List<String> problems = new ArrayList<>();
-        List<String> full = GroupHealth.heaps(table, true);
+        List<String> full = GroupHealth.shortages(table, true);
         if (!full.isEmpty()) {
             problems.add(
                     "Commands that add data are rejected where a node is full (%s): %s"

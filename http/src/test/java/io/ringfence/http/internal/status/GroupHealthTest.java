@@ -187,9 +187,14 @@ class GroupHealthTest {
     void aDiskWithoutRoomForEntitiesIsNamed() {
         assertHealth(
                 List.of(R1, Replicas.withDisk(R2, 3), R3),
+                State.DEGRADED,
+                "Degraded: the disk of r2 is full, so its entities take no more data. Commands that"
+                        + " add data are rejected. 3 of 3 replicas, 1 may fail");
+        assertHealth(
+                List.of(R1, Replicas.withDisk(R2, 1), R3),
                 State.HEALTHY,
-                "Healthy: 3 of 3 replicas, 1 may fail. Warning: the disk of r2 is full, so its"
-                        + " entities take no more data");
+                "Healthy: 3 of 3 replicas, 1 may fail. Warning: the disk of r2 is running out of"
+                        + " room for its entities");
     }
 
     @Test
