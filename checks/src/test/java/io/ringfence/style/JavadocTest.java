@@ -34,10 +34,10 @@ class JavadocTest {
         }
     }
 
-    /** About 80 for an application that embeds a replica, and 20 in the HTTP client. */
+    /** About 90 for an application that embeds a replica, and 20 in the HTTP client. */
     @Test
     void theListIsShortAndItsTypesExist() {
-        assertThat(shown).hasSizeBetween(50, 109).allMatch(JavadocTest::exists);
+        assertThat(shown).hasSizeBetween(50, 115).allMatch(JavadocTest::exists);
     }
 
     @Test

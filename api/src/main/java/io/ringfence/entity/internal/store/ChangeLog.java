@@ -75,8 +75,9 @@ final class ChangeLog {
             return this;
         }
         open(stored, chunks, addresses[length]);
-        if (stored.isSame(added) && isDeletion(addresses[length]) == (value == DELETED))
+        if (stored.isSame(added) && isDeletion(addresses[length]) == (value == DELETED)) {
             return this;
+        }
         ChangeLog copy = new ChangeLog();
         for (int number = 0; number < length; number++) {
             open(stored, chunks, addresses[number]);
@@ -86,8 +87,9 @@ final class ChangeLog {
     }
 
     private void append(long hash, boolean deletion) {
-        if (size == NUMBER_MASK)
+        if (size == NUMBER_MASK) {
             throw new IllegalStateException("too many changes without a snapshot");
+        }
         if (added.size() > chunk.remaining()) {
             int doubled =
                     Math.min(CHUNK_BYTES_MAX, Math.max(CHUNK_BYTES_MIN, 2 * chunk.capacity()));
@@ -114,8 +116,9 @@ final class ChangeLog {
 
     private int slotOf(long hash) {
         int slot = (int) (hash >>> Integer.SIZE) & (slots.length - 1);
-        while (slots[slot] != 0 && (slots[slot] & ~NUMBER_MASK) != hash)
+        while (slots[slot] != 0 && (slots[slot] & ~NUMBER_MASK) != hash) {
             slot = (slot + 1) & (slots.length - 1);
+        }
         return slot;
     }
 

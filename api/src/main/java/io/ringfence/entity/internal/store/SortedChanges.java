@@ -35,8 +35,9 @@ final class SortedChanges {
      * @param fromKey earlier keys are left out
      */
     SortedChanges(List<byte[]> chunks, long[] addresses, byte[] fromKey) {
-        if (addresses.length > NUMBER_MASK)
+        if (addresses.length > NUMBER_MASK) {
             throw new IllegalStateException("too many changes without a snapshot");
+        }
         this.chunks = chunks;
         this.addresses = addresses;
         this.order = new long[addresses.length];
@@ -53,8 +54,9 @@ final class SortedChanges {
 
     /** The keys in that range are equal before the depth. */
     private void sort(int from, int to, int depth) {
-        for (int i = from; i < to; i++)
+        for (int i = from; i < to; i++) {
             order[i] = (digits(at(order[i]), depth) << NUMBER_BITS) | (order[i] & NUMBER_MASK);
+        }
         Arrays.sort(order, from, to);
         int start = from;
         while (start < to) {
@@ -70,8 +72,9 @@ final class SortedChanges {
 
     private static long digits(Cursor entity, int depth) {
         long digits = 0;
-        for (int i = 0; i < DIGITS; i++)
+        for (int i = 0; i < DIGITS; i++) {
             digits = (digits << DIGIT_BITS) | (entity.keyByte(depth + i) + 1);
+        }
         return digits;
     }
 
