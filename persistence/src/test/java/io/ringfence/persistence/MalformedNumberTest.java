@@ -127,7 +127,7 @@ class MalformedNumberTest {
 
     private static void refused(Corrupted s) {
         if (ANY_VALUE.contains(s.number().getName())) return;
-        assertThatThrownBy(() -> decode(s.record())).as(s.path()).isInstanceOf(CorruptRecord.class);
+        assertThatThrownBy(() -> decode(s.record()), s.path()).isInstanceOf(CorruptRecord.class);
     }
 
     @BeforeAll

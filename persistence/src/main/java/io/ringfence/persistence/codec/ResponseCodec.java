@@ -175,12 +175,15 @@ final class ResponseCodec {
     }
 
     private static Proto.LogRoom logRoom(LogRoom room) {
-        return Proto.LogRoom.newBuilder()
-                .setFirstBytes(room.firstBytes())
-                .setLimitBytes(room.limit().bytes())
-                .setFailing(room.limit().failing())
-                .setSavedBytes(room.limit().savedBytes())
-                .build();
+        Proto.LogRoom.Builder record =
+                Proto.LogRoom.newBuilder()
+                        .setFirstBytes(room.firstBytes())
+                        .setLimitBytes(room.limit().bytes())
+                        .setFailing(room.limit().failing());
+        if (room.limit().isPacing()) {
+            record.getPaceBuilder().setSavedBytes(room.limit().savedBytes());
+        }
+        return record.build();
     }
 
     private static Proto.ClockReading clockReading(ClockReading clock) {
@@ -378,15 +381,20 @@ final class ResponseCodec {
 
         /** Sizes are added to one another, so the largest numbers would overflow. */
         private static long size(boolean present, long bytes, String field) {
-            if (number(present, bytes, field) <= LogLimit.NONE.bytes()) return bytes;
+            if (number(present, bytes, field) >= 0 && bytes <= LogLimit.NONE.bytes()) return bytes;
             throw new IllegalArgumentException("the " + field + " is out of range: " + bytes);
         }
 
         private static LogRoom room(Proto.LogRoom p) {
             long limitBytes = number(p.hasLimitBytes(), p.getLimitBytes(), "limit of the log");
+            Proto.SnapshotPace pace = p.getPace();
+            long savedBytes =
+                    p.hasPace()
+                            ? size(pace.hasSavedBytes(), pace.getSavedBytes(), "saved room")
+                            : 0;
             return new LogRoom(
                     size(p.hasFirstBytes(), p.getFirstBytes(), "start of the log"),
-                    new LogLimit(limitBytes, p.getFailing(), p.getSavedBytes()));
+                    new LogLimit(limitBytes, p.getFailing(), savedBytes));
         }
 
         private static HeapReading heap(Proto.HeapReading p) {
