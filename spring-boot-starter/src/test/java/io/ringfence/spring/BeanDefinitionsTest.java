@@ -124,7 +124,7 @@ class BeanDefinitionsTest {
     void entitiesThatCannotFormAGroupAreRefused() {
         ApplicationContextRunner guests = starter.withBean("guests", Guests.class);
 
-        assertRefused(guests, "set ringfence.node.partitions");
+        assertRefused(guests.withPropertyValues("ringfence.node.partitions=65"), "from 1 to 64");
         assertRefused(
                 guests.withBean("again", Guests.class), "two kinds of entity are named guests");
         assertRefused(
