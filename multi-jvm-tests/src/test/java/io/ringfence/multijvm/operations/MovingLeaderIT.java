@@ -62,7 +62,10 @@ class MovingLeaderIT {
         Map<String, Incarnation> lives = Incarnations.of(cluster, cluster.nodes()).ofNodes();
         Map<String, Integer> counted = new HashMap<>();
         for (Node node : cluster.nodes()) {
-            cluster.await("the entity counts", TestCluster.FORMING, () -> !counts(node).isEmpty());
+            // Earlier counts may be from an actor system that the node replaced to join the others.
+            int earlier = counts(node).size();
+            cluster.await(
+                    "the entity counts", TestCluster.FORMING, () -> counts(node).size() > earlier);
             counted.put(node.replica(), counts(node).size());
         }
         if (WARM_UP) move(cluster, "warm-up");
