@@ -71,7 +71,7 @@ public final class EntityFiles implements EntityTable.Source {
     private volatile Runnable beforeRead = () -> {};
 
     /**
-     * @param keptBytes see {@link #keptBytes()}. The cache takes another half of it
+     * @param keptBytes see {@link #keptBytes()}. It also limits the caches of {@link FileTable}
      * @param executor with threads that may block
      */
     public EntityFiles(EntityDirectory directory, LongSupplier keptBytes, Executor executor) {
@@ -167,7 +167,7 @@ public final class EntityFiles implements EntityTable.Source {
     }
 
     private FileTable table(EntityFile file) {
-        return new FileTable(file, repair, () -> keptBytes() / 2, () -> beforeRead.run());
+        return new FileTable(file, repair, this::keptBytes, () -> beforeRead.run());
     }
 
     boolean isNewest(ChunkedSnapshot snapshot) {

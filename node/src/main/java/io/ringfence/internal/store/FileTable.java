@@ -7,17 +7,34 @@ import java.util.function.LongSupplier;
 
 /** A file as the states read it: through a cache, and with a repair after a failed read. */
 final class FileTable implements EntityTable {
+    /** All pages are cached if they take at most this many times the bytes that may be kept. */
+    private static final int PAGES_FACTOR = 2;
+
     private final EntityFile file;
     private final EntityRepair repair;
-    private final LongSupplier cacheBytes;
+    private final LongSupplier keptBytes;
     private final Runnable beforeRead;
     private final EntityCache cache = new EntityCache();
 
-    FileTable(EntityFile file, EntityRepair repair, LongSupplier cacheBytes, Runnable beforeRead) {
+    /** Null if the file is too large, so that only single values are cached. */
+    private volatile PageCache pages;
+
+    FileTable(EntityFile file, EntityRepair repair, LongSupplier keptBytes, Runnable beforeRead) {
         this.file = file;
         this.repair = repair;
-        this.cacheBytes = cacheBytes;
+        this.keptBytes = keptBytes;
         this.beforeRead = beforeRead;
+        this.pages = isSmall() ? new PageCache(file, beforeRead) : null;
+    }
+
+    private boolean isSmall() {
+        return file.snapshot().bytes() / PAGES_FACTOR <= keptBytes.getAsLong();
+    }
+
+    /** The limit falls when another group starts. */
+    private PageCache pageCache() {
+        if (pages != null && !isSmall()) pages = null;
+        return pages;
     }
 
     EntityFile file() {
@@ -31,26 +48,32 @@ final class FileTable implements EntityTable {
 
     @Override
     public byte[] get(String id) {
-        EntityCache.Value cached = cache.get(id);
-        if (cached != null) return cached.bytes();
-        beforeRead.run();
+        PageCache all = pageCache();
         try {
-            byte[] value = file.get(id);
-            remember(id, new EntityCache.Value(id, value));
-            return value;
+            return all == null ? single(id) : all.get(id);
         } catch (IOException e) {
             repair.rebuildLater(file, e);
             throw unreadable(e);
         }
     }
 
+    private byte[] single(String id) throws IOException {
+        EntityCache.Value cached = cache.get(id);
+        if (cached != null) return cached.bytes();
+        beforeRead.run();
+        byte[] value = file.get(id);
+        remember(id, new EntityCache.Value(id, value));
+        return value;
+    }
+
     void remember(String id, EntityCache.Value value) {
-        cache.put(id, value, cacheBytes.getAsLong());
+        if (pageCache() == null) cache.put(id, value, keptBytes.getAsLong() / 2);
     }
 
     @Override
     public boolean isInMemory(String id) {
-        return cache.get(id) != null;
+        PageCache all = pageCache();
+        return all == null ? cache.get(id) != null : all.covers(id);
     }
 
     @Override

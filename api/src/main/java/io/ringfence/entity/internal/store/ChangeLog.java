@@ -57,7 +57,15 @@ final class ChangeLog {
 
     /** An address is the chunk's number in the high half, the offset, and a bit for a deletion. */
     static void open(Cursor cursor, List<byte[]> chunks, long address) {
-        cursor.openAt(chunks.get((int) (address >>> Integer.SIZE)), (int) address >>> 1);
+        cursor.openAt(chunkOf(chunks, address), offsetOf(address));
+    }
+
+    static byte[] chunkOf(List<byte[]> chunks, long address) {
+        return chunks.get((int) (address >>> Integer.SIZE));
+    }
+
+    static int offsetOf(long address) {
+        return (int) address >>> 1;
     }
 
     static boolean isDeletion(long address) {

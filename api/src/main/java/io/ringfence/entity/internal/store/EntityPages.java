@@ -188,9 +188,13 @@ public final class EntityPages {
             return Arrays.equals(bytes, start, end, other.bytes, other.start, other.end);
         }
 
-        /** Unsigned; -1 after the end of the key. */
+        int keyLength() {
+            return valueAt - keyAt;
+        }
+
+        /** Unsigned. */
         int keyByte(int position) {
-            return keyAt + position < valueAt ? bytes[keyAt + position] & 0xff : -1;
+            return bytes[keyAt + position] & 0xff;
         }
 
         int compareTo(Cursor other) {
