@@ -153,11 +153,6 @@ final class EntityFile implements Closeable {
         return read(readers.get(0), number, new byte[length(number)]);
     }
 
-    /** For reads in no order, which may run side by side. */
-    byte[] anyPage(int number) throws IOException {
-        return read(readers.get(number % READERS), number, new byte[length(number)]);
-    }
-
     private int length(int page) {
         return index.getInt(rows[page] + LENGTH_AT);
     }

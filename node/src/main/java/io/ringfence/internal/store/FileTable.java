@@ -50,7 +50,7 @@ final class FileTable implements EntityTable {
     public byte[] get(String id) {
         PageCache all = pageCache();
         try {
-            return all == null ? single(id) : all.get(id);
+            return all == null ? single(id) : all.get(id, e -> repair.rebuildLater(file, e));
         } catch (IOException e) {
             repair.rebuildLater(file, e);
             throw unreadable(e);

@@ -4,9 +4,13 @@ import io.ringfence.entity.internal.store.EntityPages;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
 
 /** Keeps each page that was read, for a file that is small beside the heap. Thread-safe. */
 final class PageCache {
+    /** Neighboring pages are read together, so that few requests wait after a snapshot. */
+    private static final int RUN_PAGES = 32;
+
     private final EntityFile file;
     private final Runnable beforeRead;
     private final AtomicReferenceArray<byte[]> pages;
@@ -26,17 +30,35 @@ final class PageCache {
         return number < 0 || pages.get(number) != null;
     }
 
-    /** Null if there is no such entity. */
-    byte[] get(String id) throws IOException {
+    /**
+     * Null if there is no such entity.
+     *
+     * @param onDamage gets the failure of a neighboring page, which does not fail this read
+     */
+    byte[] get(String id, Consumer<IOException> onDamage) throws IOException {
         byte[] key = EntityPages.key(id);
         int number = file.pageOf(key);
         if (number < 0) return null;
-        byte[] page = pages.get(number);
-        if (page == null) {
+        if (pages.get(number) == null) {
             beforeRead.run();
-            page = file.anyPage(number);
-            if (pages.compareAndSet(number, null, page)) unread.decrementAndGet();
+            read(number);
+            readRun(number - number % RUN_PAGES, onDamage);
         }
+        byte[] page = pages.get(number);
         return EntityPages.find(page, page.length, key);
+    }
+
+    private void readRun(int first, Consumer<IOException> onDamage) {
+        try {
+            for (int n = first; n < Math.min(first + RUN_PAGES, pages.length()); n++) read(n);
+        } catch (IOException e) {
+            onDamage.accept(e);
+        }
+    }
+
+    private void read(int number) throws IOException {
+        if (pages.get(number) == null && pages.compareAndSet(number, null, file.page(number))) {
+            unread.decrementAndGet();
+        }
     }
 }
