@@ -127,12 +127,11 @@ public final class Measurement {
 
     private void load() throws Exception {
         try (Client client = connected()) {
-            byte[] value = new byte[task.valueBytes()];
-            ThreadLocalRandom.current().nextBytes(value);
-            fill(client, value);
+            RandomValues values = new RandomValues(task.valueBytes());
+            fill(client, values);
             boolean reads = task.figure() == Figure.READS;
             Supplier<CompletableFuture<?>> request =
-                    reads ? () -> client.get(anyKey()) : () -> client.put(anyKey(), value);
+                    reads ? () -> client.get(anyKey()) : () -> client.put(anyKey(), values.next());
             new WarmUp(servers, request, task).run();
             for (int outstanding : task.outstanding()) {
                 if (task.interleaved()) awaitTurn();
@@ -245,11 +244,11 @@ public final class Measurement {
     }
 
     /** Every key has a value before anything is measured. */
-    private void fill(Client client, byte[] value) throws Exception {
+    private void fill(Client client, RandomValues values) throws Exception {
         say("writing " + task.keys() + " keys");
         List<CompletableFuture<?>> begun = new ArrayList<>();
         for (int key = 0; key < task.keys(); key++) {
-            begun.add(client.create(key(key), value));
+            begun.add(client.create(key(key), values.next()));
             if (begun.size() < FILL_OUTSTANDING && key + 1 < task.keys()) continue;
             for (CompletableFuture<?> one : begun) one.get(30, TimeUnit.SECONDS);
             begun.clear();

@@ -83,7 +83,7 @@ public final class Entities {
         }
         try (PartitionsCluster large = newCluster()) {
             Entities many = new Entities(large, MANY).fill();
-            if (parts.contains("full")) many.load("512 outstanding", 0, Duration.ofMinutes(3));
+            if (parts.contains("full")) many.load("512 outstanding", 0, Duration.ofMinutes(10));
             if (parts.contains("wipe")) many.wipe();
             if (parts.contains("kills")) compareKills(many);
             if (parts.contains("steady")) many.load("a steady rate", 1_000, Duration.ofMinutes(10));

@@ -4,6 +4,7 @@ import io.ringfence.Group;
 import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
 import io.ringfence.api.Outcome;
+import io.ringfence.benchmarks.load.RandomValues;
 import io.ringfence.entity.EntityClient;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 /** One node of {@link Entities}. It responds to each line of its input with a line of figures. */
 public final class EntitiesHost {
     /** With its JSON and an id such as {@code value/k1234567}, an entity has 137 bytes. */
-    private static final String VALUE = "v".repeat(111);
+    private static final RandomValues VALUES = new RandomValues(111);
 
     private static final int OUTSTANDING = 512;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -121,7 +122,7 @@ public final class EntitiesHost {
     private void write(int key) {
         window.acquireUninterruptibly();
         long startNanos = System.nanoTime();
-        values.submit(new EventMap.Put("k" + key, VALUE), TIMEOUT)
+        values.submit(new EventMap.Put("k" + key, RingfenceEventsPeer.text(VALUES.next())), TIMEOUT)
                 .thenAccept(outcome -> count(outcome, startNanos));
     }
 

@@ -8,6 +8,7 @@ import io.ringfence.benchmarks.load.Client;
 import io.ringfence.benchmarks.load.Peer;
 import io.ringfence.benchmarks.load.Site;
 import io.ringfence.benchmarks.load.Tethered;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
@@ -78,6 +79,6 @@ public class RingfenceEventsPeer implements Peer {
 
     /** As many letters as the value has bytes. */
     static String text(byte[] value) {
-        return "v".repeat(value.length);
+        return new String(value, StandardCharsets.ISO_8859_1);
     }
 }
