@@ -13,7 +13,7 @@ public final class LogBudget {
     public static final int HEAP_PERCENT = 125;
 
     /** An entity's new state is in the heap again, beside its entry, until the next snapshot. */
-    private static final int WITH_CHANGES_PERCENT = 175;
+    private static final int WITH_CHANGES_PERCENT = 200;
 
     /** Two appends of the default size, however many groups there are. */
     private static final long BYTES_MIN = 1 << 20;

@@ -39,6 +39,14 @@ class LogBudgetTest {
     }
 
     @Test
+    void aLogOfLargeEntitiesAndItsChangesStayBelowTheWarningMark() {
+        LogBudget entities = new LogBudget(new MemoryBudget(200 * MIB, () -> 1), true);
+        Heap.Collected last = new Heap.Collected(100 * MIB, true);
+        entities.update(0, new HeapReading(HeapLevel.ROOM, 0, 1_000 * MIB, 700 * MIB), last, last);
+        assertThat(last.leftBytes() + 2 * entities.limitBytes()).isBetween(450 * MIB, 500 * MIB);
+    }
+
+    @Test
     void aLogBorrowsNothingIfTheBudgetWasLowered() {
         LogBudget lowered = new LogBudget(new MemoryBudget(100 * MIB, () -> 1));
         Heap.Collected last = new Heap.Collected(100 * MIB, true);
