@@ -245,6 +245,40 @@ class EntityFilesTest {
     }
 
     @Test
+    void aSmallFileIsCachedUntilTheLimitFalls() throws IOException {
+        cachePages();
+        assertThat(state.isInMemory(LAST)).isFalse();
+        replica.files.load(FIRST);
+        Files.write(replica.file(), new byte[0]);
+
+        assertThat(state.isInMemory(LAST)).isTrue();
+        assertThat(state.get(LAST)).hasSize(100);
+        assertThat(state.get("e/absent")).isNull();
+
+        replica.files.limitHeap(intact.length / 3);
+        assertThat(state.isInMemory(LAST)).isFalse();
+    }
+
+    @Test
+    void aDamagedNeighborIsRebuiltAndFailsNoRead() throws Exception {
+        cachePages();
+        damageFirstPage();
+
+        assertThat(state.get(LAST)).hasSize(100);
+        assertThat(state.isInMemory(LAST)).isTrue();
+        assertThat(state.isInMemory(FIRST)).isFalse();
+
+        awaitRebuild();
+        assertIntact();
+    }
+
+    private void cachePages() throws IOException {
+        replica.files.limitHeap(intact.length);
+        replica.snapshot(state);
+        intact = Files.readAllBytes(replica.file());
+    }
+
+    @Test
     void aReadThatASwitchOvertakesUsesTheNextFile() {
         replica.files.beforeRead(
                 () -> {

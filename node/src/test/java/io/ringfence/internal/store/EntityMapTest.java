@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
 
@@ -98,8 +99,10 @@ class EntityMapTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void equalsAPlainMapThroughSwitchesResetsAndAdoptions(int seed) {
+    @CsvSource({"1, 4", "2, 4", "3, 4", "4, 32", "5, 64"})
+    void equalsAPlainMapThroughSwitchesResetsAndAdoptions(int seed, long keptKibibytes) {
+        // With the larger limits, some or all of the files have their pages cached.
+        replica.files.limitHeap(keptKibibytes << 10);
         Random random = new Random(seed);
         List<Write> log = log(random, 3_000);
         Pair leader = new Pair(replica.empty());
@@ -133,6 +136,21 @@ class EntityMapTest {
         } catch (StateUnavailable e) {
             assertThat(old.writes()).isLessThan(stored.writes());
         }
+    }
+
+    @Test
+    void aScanOrdersIdsOfAllLengthsAndTakesTheNewestChange() {
+        Random random = new Random(1);
+        Pair pair = new Pair(EntityMap.empty());
+        for (int n = 0; n < 20_000; n++) {
+            StringBuilder id = new StringBuilder("k".repeat(random.nextInt(16)));
+            random.ints(random.nextInt(5), 0, 4)
+                    .forEach(letter -> id.append("\0kl€".charAt(letter)));
+            pair = pair.after(new Write(id.toString(), Write.random(random).value()));
+        }
+
+        pair.checkFrom("");
+        pair.checkFrom("kkkkkkk\0");
     }
 
     @Test
