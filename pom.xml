@@ -63,6 +63,8 @@
         <!-- Later ones need a newer commons-lang3 than Spring Boot 3.3 sets. -->
         <commons-compress.version>1.26.2</commons-compress.version>
         <xz.version>1.12</xz.version>
+        <!-- Version 3 needs Java 22. -->
+        <aircompressor.version>2.0.3</aircompressor.version>
         <!-- The last of each that runs on JDK 17. -->
         <checkstyle.version>12.3.1</checkstyle.version>
         <error-prone.version>2.42.0</error-prone.version>
@@ -135,6 +137,11 @@
             </dependency>
 
             <!-- Bytes, text, logs. -->
+            <dependency>
+                <groupId>io.airlift</groupId>
+                <artifactId>aircompressor</artifactId>
+                <version>${aircompressor.version}</version>
+            </dependency>
             <dependency>
                 <groupId>com.google.protobuf</groupId>
                 <artifactId>protobuf-java</artifactId>

@@ -1,6 +1,7 @@
 package io.ringfence.persistence;
 
 import akka.serialization.SerializerWithStringManifest;
+import io.ringfence.persistence.codec.CompressedEntries;
 import io.ringfence.persistence.codec.EventCodec;
 import io.ringfence.persistence.codec.MessageCodec;
 import io.ringfence.persistence.codec.StateCodec;
@@ -16,7 +17,7 @@ import io.ringfence.protocol.replica.ReplicaState;
  * formats are {@link EventCodec#FORMAT}, {@link StateCodec#FORMAT} and {@link MessageCodec#FORMAT}.
  * A record has version 2 if it contains members, 3 if it contains a state machine version, and 4 if
  * it contains a data format. A {@link Checkpoint} has version 5, and is read as a state. Any record
- * with a sum of clock steps has version 6.
+ * with a sum of clock steps has version 6, and {@link CompressedEntries} have version 8.
  */
 public final class RingfenceSerializer extends SerializerWithStringManifest {
     /** "RF_" followed by 1. Stored in every journal row, so it must never change. */
@@ -30,6 +31,7 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
     @Override
     public String manifest(Object value) {
         if (value instanceof Event event) return EventCodec.manifest(event);
+        if (value instanceof CompressedEntries) return CompressedEntries.MANIFEST;
         if (value instanceof Message message) return MessageCodec.manifest(message);
         if (value instanceof ReplicaState state) return StateCodec.manifest(state);
         if (value instanceof Checkpoint c) return StateCodec.checkpointManifest(c.state());
@@ -39,6 +41,7 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
     @Override
     public byte[] toBinary(Object value) {
         if (value instanceof Event event) return EventCodec.encode(event);
+        if (value instanceof CompressedEntries entries) return entries.encode();
         if (value instanceof Message message) return MessageCodec.encode(message);
         if (value instanceof ReplicaState state) return StateCodec.encode(state);
         if (value instanceof Checkpoint checkpoint) return StateCodec.encode(checkpoint.state());
@@ -56,6 +59,7 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
                     EventCodec.FORMAT_6,
                     EventCodec.FORMAT_7 ->
                     EventCodec.decode(manifest, bytes);
+            case CompressedEntries.FORMAT -> CompressedEntries.decode(manifest, bytes);
             case MessageCodec.FORMAT,
                     MessageCodec.FORMAT_2,
                     MessageCodec.FORMAT_3,
@@ -72,7 +76,7 @@ public final class RingfenceSerializer extends SerializerWithStringManifest {
                     StateCodec.FORMAT_7 ->
                     StateCodec.decode(manifest, bytes);
             default -> {
-                String known = "this version reads E1 to E7, M1 to M7 and S1 to S7 only";
+                String known = "this version reads E1 to E8, M1 to M7 and S1 to S7 only";
                 throw new CorruptRecord(manifest, known);
             }
         };

@@ -7,6 +7,7 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.persistence.typed.EventAdapter;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.RecoveryFailed;
@@ -49,6 +50,7 @@ import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.persistence.Retention;
+import io.ringfence.persistence.journal.Compression;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.Follower;
@@ -180,6 +182,11 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     @Override
     public boolean shouldSnapshot(ReplicaState before, Event event, long number) {
         return retention.isDue(before, event, number);
+    }
+
+    @Override
+    public EventAdapter<Event, ?> eventAdapter() {
+        return shared.entityFiles().isPresent() ? new Compression() : super.eventAdapter();
     }
 
     @Override

@@ -27,6 +27,11 @@ public final class Checksummed {
             throw new UncheckedIOException("an array of the record's own size is too small", e);
         }
         out.checkNoSpaceLeft();
+        return seal(sealed);
+    }
+
+    /** Overwrites the first bytes with the checksum of the others. */
+    public static byte[] seal(byte[] sealed) {
         ByteBuffer.wrap(sealed).putInt(sum(sealed));
         return sealed;
     }

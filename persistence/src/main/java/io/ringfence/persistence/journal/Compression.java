@@ -1,0 +1,48 @@
+package io.ringfence.persistence.journal;
+
+import akka.persistence.typed.EventAdapter;
+import akka.persistence.typed.EventSeq;
+import io.ringfence.persistence.codec.CompressedEntries;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.replica.Event;
+import java.nio.ByteOrder;
+
+/**
+ * Chooses the events that the journal stores compressed. Only groups of entities use it, because
+ * earlier releases can read neither those groups nor such rows (ADR 0075).
+ */
+public final class Compression extends EventAdapter<Event, Object> {
+    /** PostgreSQL stores a smaller append within its row anyway. */
+    private static final int BYTES_MIN = 2 << 10;
+
+    /** The library does not run on other processors. */
+    private static final boolean SUPPORTED =
+            ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN);
+
+    @Override
+    public Object toJournal(Event event) {
+        return event instanceof Event.EntriesAppended append && SUPPORTED && isLarge(append)
+                ? new CompressedEntries(append)
+                : event;
+    }
+
+    private static boolean isLarge(Event.EntriesAppended append) {
+        long bytes = 0;
+        for (Entry entry : append.entries()) {
+            bytes += entry.sizeBytes();
+            if (bytes >= BYTES_MIN) return true;
+        }
+        return false;
+    }
+
+    @Override
+    public String manifest(Event event) {
+        return "";
+    }
+
+    /** Only a journal that does not serialize its events returns the wrapper. */
+    @Override
+    public EventSeq<Event> fromJournal(Object stored, String manifest) {
+        return EventSeq.single(stored instanceof CompressedEntries c ? c.event() : (Event) stored);
+    }
+}
