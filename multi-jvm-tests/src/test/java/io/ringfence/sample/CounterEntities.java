@@ -23,7 +23,8 @@ import java.util.function.Function;
 
 /** An application whose entities are counters. Each takes about one page of the entity file. */
 public final class CounterEntities {
-    public static final int COUNT = 1_500;
+    /** So many that the heap does not cache their pages, which would hide damage to the file. */
+    public static final int COUNT = 1_800;
 
     private static final String PADDING = "x".repeat(8_000);
     private static final Duration WITHIN = Duration.ofMinutes(2);

@@ -7,6 +7,7 @@ import io.ringfence.multijvm.harness.Answer;
 import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClusterPlan;
+import io.ringfence.multijvm.harness.Login;
 import io.ringfence.multijvm.harness.Node;
 import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Ports;
@@ -71,6 +72,9 @@ class EntityFileIT {
                 load) {
             cluster = started;
             post(leader(), "/fill").done();
+            assertThat(Login.to(leader()).column("SELECT event_ser_manifest FROM event_journal"))
+                    .as("restarts replay compressed rows")
+                    .contains("E8:EntriesAppended");
             snapshot();
             load.start(4, Duration.ofMillis(80), this::request);
 
