@@ -13,13 +13,13 @@ public final class LogBudget {
     public static final int HEAP_PERCENT = 125;
 
     /** An entity's new state is in the heap again, beside its entry, until the next snapshot. */
-    private static final int WITH_CHANGES_PERCENT = 200;
+    private static final int WITH_CHANGES_PERCENT = 175;
 
     /** Two appends of the default size, however many groups there are. */
     private static final long BYTES_MIN = 1 << 20;
 
     private final MemoryBudget budget;
-    private final int loanPercent;
+    private final boolean stateInFile;
     private Heap.Collected last;
     private Heap.Collected lastComplete;
 
@@ -35,7 +35,7 @@ public final class LogBudget {
 
     /** With {@code stateInFile}, the loan also has to hold the changes since the last snapshot. */
     public LogBudget(MemoryBudget budget, boolean stateInFile) {
-        this.loanPercent = stateInFile ? WITH_CHANGES_PERCENT : 100;
+        this.stateInFile = stateInFile;
         this.budget = budget;
     }
 
@@ -67,6 +67,9 @@ public final class LogBudget {
     private long room(long logBytes, HeapReading reading, Heap.Collected collected) {
         HeapMarks marks = new HeapMarks(reading.maxBytes(), reading.fullBytes());
         long markBytes = marks.isOn() ? marks.bytes(HeapLevel.WARNING) : marks.maxBytes() / 2;
+        // The log of many entities is full before each snapshot, which must not cause a warning.
+        if (stateInFile) markBytes -= marks.stepBytes();
+        int loanPercent = stateInFile ? WITH_CHANGES_PERCENT : 100;
         long otherBytes = Math.max(0, collected.leftBytes() - logBytes * loanPercent / 100);
         return (markBytes - otherBytes) / budget.groups() * 100 / loanPercent;
     }
