@@ -71,8 +71,9 @@ class CompressionTest {
             row[at] ^= 1;
             assertCorrupt(row);
             assertCorrupt(Arrays.copyOf(stored(), at));
-            if (at >= Checksummed.BYTES)
+            if (at >= Checksummed.BYTES) {
                 assertCorrupt(Checksummed.seal(Arrays.copyOf(stored(), at)));
+            }
         }
     }
 
