@@ -26,17 +26,24 @@ public record CompressedEntries(Event.EntriesAppended event) {
     private static final ThreadLocal<Lz4Compressor> COMPRESSOR =
             ThreadLocal.withInitial(Lz4Compressor::new);
 
+    /** Reads the row back, because a fault of the compressor would damage all replicas alike. */
     public byte[] encode() {
         byte[] plain = EventCodec.encode(event);
         Lz4Compressor lz4 = COMPRESSOR.get();
         byte[] row = new byte[HEAD_BYTES + lz4.maxCompressedLength(plain.length)];
         ByteBuffer.wrap(row).putInt(Checksummed.BYTES, plain.length);
         int length = lz4.compress(plain, 0, plain.length, row, HEAD_BYTES, row.length - HEAD_BYTES);
-        return Checksummed.seal(Arrays.copyOf(row, HEAD_BYTES + length));
+        byte[] sealed = Checksummed.seal(Arrays.copyOf(row, HEAD_BYTES + length));
+        if (Arrays.equals(expand(MANIFEST, sealed), plain)) return sealed;
+        throw new CorruptRecord(MANIFEST, "it does not expand to the bytes that were compressed");
     }
 
     /** Throws {@link CorruptRecord}. A damaged row never reaches the decompressor. */
     public static Event decode(String manifest, byte[] row) {
+        return EventCodec.decode(PLAIN_MANIFEST, expand(manifest, row));
+    }
+
+    private static byte[] expand(String manifest, byte[] row) {
         Checksummed.check(manifest, row);
         RecordDecoder.checkManifest(manifest, MANIFEST);
         int length = row.length > HEAD_BYTES ? ByteBuffer.wrap(row).getInt(Checksummed.BYTES) : 0;
@@ -51,6 +58,6 @@ public record CompressedEntries(Event.EntriesAppended event) {
         } catch (MalformedInputException e) {
             throw new CorruptRecord(manifest, e.getMessage(), e);
         }
-        return EventCodec.decode(PLAIN_MANIFEST, plain);
+        return plain;
     }
 }
