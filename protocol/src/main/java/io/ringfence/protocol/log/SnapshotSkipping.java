@@ -17,7 +17,7 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis, boolean se
     /** Every snapshot is taken. */
     public static final SnapshotSkipping NONE = new SnapshotSkipping(0, 0);
 
-    /** The entries between two snapshots are at most this many times as large as the state. */
+    /** The entries between two snapshots are at most this many times what a snapshot writes. */
     private static final int STATES_MAX = 3;
 
     public SnapshotSkipping(long spacingBytesMax, long busyMillis) {
@@ -50,15 +50,13 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis, boolean se
     /**
      * The bytes of entries between two size-based positions, for a state of that size. It is the
      * largest of 1, 2, 3, 4, 6, 8, 12, 16 … times {@code every-size} that is at most three times
-     * the state.
+     * the state. A state with a second copy counts twice, because a snapshot writes both.
      */
     public long spacing(SnapshotSettings settings, long stateBytes) {
         long every = settings.everyBytes();
         if (every == 0) return 0;
-        long most =
-                stateBytes > spacingBytesMax / STATES_MAX
-                        ? spacingBytesMax
-                        : STATES_MAX * stateBytes;
+        int states = secondCopy ? 2 * STATES_MAX : STATES_MAX;
+        long most = stateBytes > spacingBytesMax / states ? spacingBytesMax : states * stateBytes;
         long times = Math.max(1, most / every);
         long power = Long.highestOneBit(times);
         return every * (power + (times & power / 2));

@@ -81,6 +81,17 @@ class SnapshotSkippingTest {
     }
 
     @Test
+    void aSecondCopyDoublesTheSpacingWithinItsLimit() {
+        long every = SETTINGS.everyBytes();
+        SnapshotSkipping once = new SnapshotSkipping(16 * every, 1_000);
+        SnapshotSkipping twice = once.withSecondCopy(true);
+
+        assertThat(once.spacing(SETTINGS, 2 * every)).isEqualTo(6 * every);
+        assertThat(twice.spacing(SETTINGS, 2 * every)).isEqualTo(12 * every);
+        assertThat(twice.spacing(SETTINGS, 4 * every)).isEqualTo(16 * every);
+    }
+
+    @Test
     void theSpacingStaysWithinItsLimit() {
         assertThat(positions(SKIPPING, SETTINGS, log(200), Long.MAX_VALUE))
                 .containsExactly(100L, 200L);
