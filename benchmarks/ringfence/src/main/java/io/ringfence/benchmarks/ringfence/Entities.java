@@ -27,7 +27,10 @@ public final class Entities {
     private static final int FEW = 10_000;
     private static final int FILL_STEP = 500_000;
     private static final int REPORT_SECONDS = 30;
-    private static final int TURNS = 5;
+
+    /** Single failovers differ by a factor of five, so a median needs many. */
+    private static final int TURNS = 21;
+
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
     private record Writes(long done, long failed, long longestMillis) {
