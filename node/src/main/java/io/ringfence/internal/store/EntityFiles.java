@@ -167,7 +167,7 @@ public final class EntityFiles implements EntityTable.Source {
     }
 
     private FileTable table(EntityFile file) {
-        return new FileTable(file, repair, this::keptBytes, () -> beforeRead.run());
+        return new FileTable(file, repair, this::keptBytes, () -> beforeRead.run(), executor);
     }
 
     boolean isNewest(ChunkedSnapshot snapshot) {

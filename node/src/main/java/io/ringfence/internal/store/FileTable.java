@@ -3,6 +3,7 @@ package io.ringfence.internal.store;
 import io.ringfence.entity.internal.store.EntityTable;
 import io.ringfence.protocol.effects.StateUnavailable;
 import java.io.IOException;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /** A file as the states read it: through a cache, and with a repair after a failed read. */
@@ -19,21 +20,29 @@ final class FileTable implements EntityTable {
     /** Null if the file is too large, so that only single values are cached. */
     private volatile PageCache pages;
 
-    FileTable(EntityFile file, EntityRepair repair, LongSupplier keptBytes, Runnable beforeRead) {
+    FileTable(
+            EntityFile file,
+            EntityRepair repair,
+            LongSupplier keptBytes,
+            Runnable beforeRead,
+            Executor executor) {
         this.file = file;
         this.repair = repair;
         this.keptBytes = keptBytes;
         this.beforeRead = beforeRead;
-        this.pages = isSmall() ? new PageCache(file, beforeRead) : null;
+        long bytesMax = pageBytesMax();
+        boolean small = file.snapshot().bytes() <= bytesMax;
+        this.pages = small ? new PageCache(file, beforeRead, bytesMax, executor) : null;
     }
 
-    private boolean isSmall() {
-        return file.snapshot().bytes() / PAGES_FACTOR <= keptBytes.getAsLong();
+    private long pageBytesMax() {
+        return PAGES_FACTOR * keptBytes.getAsLong();
     }
 
     /** The limit falls when another group starts. */
     private PageCache pageCache() {
-        if (pages != null && !isSmall()) pages = null;
+        PageCache all = pages;
+        if (all != null && all.sizeBytes() > pageBytesMax()) pages = null;
         return pages;
     }
 

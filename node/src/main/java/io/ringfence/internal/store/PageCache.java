@@ -1,10 +1,14 @@
 package io.ringfence.internal.store;
 
 import io.ringfence.entity.internal.store.EntityPages;
+import io.ringfence.entity.internal.store.HashedPages;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Keeps each page that was read, for a file that is small beside the heap. Thread-safe. */
 final class PageCache {
@@ -15,12 +19,28 @@ final class PageCache {
     private final Runnable beforeRead;
     private final AtomicReferenceArray<byte[]> pages;
     private final AtomicInteger unread;
+    private final long bytesMax;
+    private final Executor executor;
+    private volatile long sizeBytes;
 
-    PageCache(EntityFile file, Runnable beforeRead) {
+    /** Null until all pages are read and indexed. */
+    private volatile HashedPages hashed;
+
+    /** If the cache stays within {@code bytesMax}, the executor indexes the complete pages. */
+    PageCache(EntityFile file, Runnable beforeRead, long bytesMax, Executor executor) {
+        this.bytesMax = bytesMax;
+        this.executor = executor;
+        this.sizeBytes = file.snapshot().bytes();
+
         this.file = file;
         this.beforeRead = beforeRead;
         this.pages = new AtomicReferenceArray<>(file.pages());
         this.unread = new AtomicInteger(file.pages());
+    }
+
+    /** What the pages take once all are read, and their index. */
+    long sizeBytes() {
+        return sizeBytes;
     }
 
     /** Whether {@link #get} would return without reading the disk. */
@@ -37,6 +57,7 @@ final class PageCache {
      */
     byte[] get(String id, Consumer<IOException> onDamage) throws IOException {
         byte[] key = EntityPages.key(id);
+        if (hashed != null) return hashed.find(key);
         int number = file.pageOf(key);
         if (number < 0) return null;
         if (pages.get(number) == null) {
@@ -57,8 +78,17 @@ final class PageCache {
     }
 
     private void read(int number) throws IOException {
-        if (pages.get(number) == null && pages.compareAndSet(number, null, file.page(number))) {
-            unread.decrementAndGet();
-        }
+        if (pages.get(number) != null) return;
+        boolean added = pages.compareAndSet(number, null, file.page(number));
+        if (added && unread.decrementAndGet() == 0) executor.execute(this::index);
+    }
+
+    private void index() {
+        List<byte[]> all = IntStream.range(0, pages.length()).mapToObj(pages::get).toList();
+        long entities = HashedPages.entities(all);
+        long withIndexBytes = file.snapshot().bytes() + HashedPages.heapBytes(entities);
+        if (withIndexBytes > bytesMax) return;
+        sizeBytes = withIndexBytes;
+        hashed = new HashedPages(all, entities);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.entity.internal.store.EntityTable;
+import io.ringfence.entity.internal.store.HashedPages;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkedSnapshot;
@@ -22,6 +23,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -257,6 +259,22 @@ class EntityFilesTest {
 
         replica.files.limitHeap(intact.length / 3);
         assertThat(state.isInMemory(LAST)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void cachedPagesAreIndexedOnlyIfTheIndexFitsToo(boolean fits) throws IOException {
+        long pagesBytes = replica.newest.bytes();
+        long allBytes = pagesBytes + HashedPages.heapBytes(400);
+        EntityFile file = replica.files.file().orElseThrow();
+        PageCache cache =
+                new PageCache(file, () -> {}, fits ? allBytes : allBytes - 1, Runnable::run);
+
+        assertThat(cache.get(FIRST, Assertions::fail)).hasSize(100);
+
+        assertThat(cache.sizeBytes()).isEqualTo(fits ? allBytes : pagesBytes);
+        assertThat(cache.get(LAST, Assertions::fail)).hasSize(100);
+        assertThat(cache.get("e/absent", Assertions::fail)).isNull();
     }
 
     @Test
