@@ -28,14 +28,13 @@ final class PageCache {
 
     /** If the cache stays within {@code bytesMax}, the executor indexes the complete pages. */
     PageCache(EntityFile file, Runnable beforeRead, long bytesMax, Executor executor) {
-        this.bytesMax = bytesMax;
-        this.executor = executor;
-        this.sizeBytes = file.snapshot().bytes();
-
         this.file = file;
         this.beforeRead = beforeRead;
         this.pages = new AtomicReferenceArray<>(file.pages());
         this.unread = new AtomicInteger(file.pages());
+        this.bytesMax = bytesMax;
+        this.executor = executor;
+        this.sizeBytes = file.snapshot().bytes();
     }
 
     /** What the pages take once all are read, and their index. */
