@@ -47,6 +47,8 @@ class OperatorTest {
             nodes.set(2, startNode(2).join(nodes.get(0)));
         }
         for (TestNode node : nodes) node.awaitMembersUp(3);
+        // A node that an earlier test has crashed stays a member, as Down, until it is removed.
+        nodes.get(0).await(() -> assertThat(members()).hasSize(3));
         sum = nodes.get(0).lead().done("1");
         nodes.get(0).awaitCaughtUp();
     }
