@@ -108,6 +108,7 @@ class SessionIT {
                 () -> leader.view().filter(v -> v.lastIndex() > v.commitIndex()).isPresent());
         leader.kill();
         long killedNanos = System.nanoTime();
+        assertThat(cluster.forClients()).as("while no node is responsive").isNotEmpty();
         followers.forEach(Node::resume);
         return killedNanos;
     }

@@ -122,6 +122,12 @@ public final class TestCluster implements AutoCloseable {
         return nodes.values().stream().filter(Node::isResponsive).toList();
     }
 
+    /** The nodes that a client may try: the responsive ones, or all while none is responsive. */
+    public List<Node> forClients() {
+        List<Node> responsive = responsive();
+        return responsive.isEmpty() ? nodes() : responsive;
+    }
+
     /** The network between the nodes, if the plan has one. */
     public Network network() {
         return network.orElseThrow();

@@ -49,7 +49,7 @@ final class TimestampLoad implements AutoCloseable {
     }
 
     private void take(int turn) {
-        List<Node> nodes = cluster.responsive();
+        List<Node> nodes = cluster.forClients();
         takeAt(nodes.get(turn % nodes.size()), 1 + turn % 3);
     }
 

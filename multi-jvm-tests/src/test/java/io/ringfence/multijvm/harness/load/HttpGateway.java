@@ -51,7 +51,7 @@ public record HttpGateway(TestCluster cluster, Random random, boolean stubborn, 
 
     @Override
     public Answer<Result> send(String key, Call call) {
-        List<Node> nodes = stubborn ? cluster.nodes() : cluster.responsive();
+        List<Node> nodes = stubborn ? cluster.nodes() : cluster.forClients();
         NodeClient node = nodes.get(random.nextInt(nodes.size())).client().within(TIMEOUT);
         return key.endsWith(PAIR)
                 ? new KeyPair(key).send(node, call)

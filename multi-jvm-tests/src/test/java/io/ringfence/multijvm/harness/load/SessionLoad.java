@@ -116,7 +116,7 @@ public final class SessionLoad implements AutoCloseable {
     }
 
     private Node node(int turn) {
-        List<Node> nodes = cluster.responsive();
+        List<Node> nodes = cluster.forClients();
         return nodes.get(turn % nodes.size());
     }
 }

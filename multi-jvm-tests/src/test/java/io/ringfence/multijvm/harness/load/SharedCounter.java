@@ -99,7 +99,7 @@ public final class SharedCounter {
     }
 
     private NodeClient client(int number) {
-        List<Node> nodes = cluster.responsive();
+        List<Node> nodes = cluster.forClients();
         return nodes.get(number % nodes.size()).client().within(TIMEOUT);
     }
 }
