@@ -156,6 +156,7 @@
                                 <include>io/ringfence/entities/Shop*.class</include>
                                 <include>io/ringfence/internal/Contexts.class</include>
                                 <include>io/ringfence/persistence/**</include>
+                                <include>io/ringfence/ReadModel.class</include>
                                 <include>io/ringfence/CapturedLog.class</include>
                                 <include>io/ringfence/Disk*.class</include>
                                 <include>io/ringfence/Ledger*.class</include>

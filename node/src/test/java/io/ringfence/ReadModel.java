@@ -16,12 +16,12 @@ import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** A PostgreSQL with a table of events. The table has no constraint that would hide a duplicate. */
-final class ReadModel implements AutoCloseable {
+public final class ReadModel implements AutoCloseable {
     private final DataDirectory directory;
     private final EmbeddedPostgres postgres;
     private final PGSimpleDataSource source = new PGSimpleDataSource();
 
-    ReadModel(Path data) throws InterruptedException {
+    public ReadModel(Path data) throws InterruptedException {
         directory = DataDirectory.open(data, "model", ReplicaId.of("model"));
         postgres = EmbeddedPostgres.start(directory);
         source.setUrl(postgres.database().jdbcUrl());
@@ -30,7 +30,7 @@ final class ReadModel implements AutoCloseable {
         execute("CREATE TABLE events (n BIGSERIAL, event TEXT)");
     }
 
-    DataSource source() {
+    public DataSource source() {
         return source;
     }
 
@@ -77,7 +77,7 @@ final class ReadModel implements AutoCloseable {
         }
     }
 
-    void execute(String command) {
+    public void execute(String command) {
         try (Connection sql = source.getConnection();
                 Statement statement = sql.createStatement()) {
             statement.execute(command);
@@ -86,7 +86,7 @@ final class ReadModel implements AutoCloseable {
         }
     }
 
-    List<String> events() {
+    public List<String> events() {
         return strings("SELECT event FROM events ORDER BY n");
     }
 

@@ -10,7 +10,9 @@ import io.ringfence.internal.store.EntityDirectory;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.BorrowedPostgres;
 import io.ringfence.persistence.ChunkFailure;
+import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkStores;
+import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Journal;
@@ -22,8 +24,13 @@ import io.ringfence.persistence.inspection.JournalInspection;
 import io.ringfence.persistence.journal.StoreRecord;
 import io.ringfence.persistence.snapshot.ChunksFinding.Verdict;
 import io.ringfence.persistence.snapshot.ReplicaRows;
+import io.ringfence.persistence.snapshot.SnapshotRecords;
+import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.GroupId;
 import io.ringfence.protocol.SnapshotId;
+import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.replica.Event;
@@ -366,9 +373,40 @@ public final class StoppedNode implements AutoCloseable {
             throw new StartupException(
                     e.getMessage() + "; before you try again, run " + emptying(target), e);
         }
+        install(header);
+    }
+
+    /**
+     * Like the restore of a backup, for a snapshot that is made from several.
+     *
+     * @param former the header of one of those
+     * @param first the first entry of the new group
+     */
+    public void restore(
+            String group, BackupHeader former, LogPosition first, SnapshotRecords records) {
+        GroupReplica target = new GroupReplica(group, id.replica());
+        requireRoom(database, target);
+        ChunkedSnapshot chunks =
+                Restoration.write(config, ownership(), target, first.id(), records);
+        Founding old = former.founding();
+        install(
+                new BackupHeader(
+                        group,
+                        new Founding(
+                                new GroupId(group, old.group().nonce()), old.term(), old.voters()),
+                        new Snapshot(
+                                first,
+                                former.snapshot().chain(),
+                                Digest.NONE,
+                                ChunkNames.content(chunks),
+                                chunks.chunks(),
+                                chunks.bytes())));
+    }
+
+    private void install(BackupHeader stored) {
         String nonce = UUID.randomUUID().toString();
-        replica(target.group())
-                .tell(new Local.RestoreBackup(nonce, header.founding(), header.snapshot()));
+        replica(stored.group())
+                .tell(new Local.RestoreBackup(nonce, stored.founding(), stored.snapshot()));
     }
 
     /** The state of the replica that the operator named. */

@@ -101,6 +101,7 @@ final class CannedNode implements AutoCloseable {
                 0,
                 -1,
                 NodeReport.Backlog.NONE,
+                false,
                 false);
     }
 

@@ -13,9 +13,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -78,7 +80,14 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
     public void handle(String group, List<Published<E>> events) throws SQLException {
         UUID nobody = new UUID(0, 0);
         write(
-                new Attempt(group, nobody, 0, 0, SqlTimeouts.DEFAULT.statement(), found -> found),
+                new Attempt(
+                        group,
+                        nobody,
+                        0,
+                        0,
+                        SqlTimeouts.DEFAULT.statement(),
+                        Set.of(),
+                        (found, retired) -> found),
                 events);
     }
 
@@ -112,7 +121,7 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
             throws SQLException {
         String row = lock.row();
         Position found = lock.acquire(sql, locking -> lock(locking, row));
-        Position next = attempt.resume().apply(found);
+        Position next = attempt.resume().apply(found, retired(sql, attempt, found));
         List<Published<E>> fresh = after(next, row, events);
         if (!fresh.isEmpty()) {
             HandlerTransaction.run(sql, handler, fresh);
@@ -122,6 +131,25 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         if (!next.equals(found)) advance(sql, row, next);
         if (!next.owner().equals(found.owner())) claim(sql, row, next.owner().orElseThrow());
         return next;
+    }
+
+    private Map<String, EventId> retired(Connection sql, Attempt attempt, Position own)
+            throws SQLException {
+        if (own.owner().equals(Optional.of(attempt.owner()))) return Map.of();
+        Map<String, EventId> all = new TreeMap<>();
+        for (String group : attempt.retired()) {
+            try (PreparedStatement read = sql.prepareStatement(READ)) {
+                read.setString(1, group + "/" + outbox);
+                try (ResultSet found = read.executeQuery()) {
+                    all.put(group, found.next() ? event(found) : EventId.ZERO);
+                }
+            }
+        }
+        return all;
+    }
+
+    private static EventId event(ResultSet row) throws SQLException {
+        return new EventId(EntryId.of(row.getLong(1), row.getLong(2)), row.getInt(3));
     }
 
     private List<Published<E>> after(Position written, String row, List<Published<E>> events)
@@ -149,9 +177,7 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
             lock.setString(1, row);
             try (ResultSet found = lock.executeQuery()) {
                 if (!found.next()) throw deleted(row);
-                EntryId entry = EntryId.of(found.getLong(1), found.getLong(2));
-                EventId event = new EventId(entry, found.getInt(3));
-                return new Position(event, found.getLong(4), owner(sql, row));
+                return new Position(event(found), found.getLong(4), owner(sql, row));
             }
         }
     }

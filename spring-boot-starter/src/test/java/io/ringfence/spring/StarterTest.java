@@ -43,6 +43,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -504,7 +505,8 @@ class StarterTest {
                                 0,
                                 0,
                                 SqlTimeouts.DEFAULT.statement(),
-                                found -> found),
+                                Set.of(),
+                                (found, retired) -> found),
                         List.of(new Published<>(EntryId.of(1, 1), 0, Instant.EPOCH, "event")));
     }
 

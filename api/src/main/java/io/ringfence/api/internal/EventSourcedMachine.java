@@ -173,6 +173,14 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return decided(state, decision, () -> encodeReply(decision.reply(), context), guard);
     }
 
+    /** Another partition would take an entity for empty. Other queries may go to all partitions. */
+    public R query(S state, Context context, C query) {
+        if (partition.count() > 1 && definition instanceof MachineOfKinds) {
+            partition.requireOwn(key(query));
+        }
+        return definition.query(state, context, query);
+    }
+
     /** Like {@link #decide}, for a timer. Whatever this method throws postpones the timer. */
     public EncodedDecision<S> onTimer(S state, Context context, String key, MutationGuard guard) {
         Decision<E, R> decision =

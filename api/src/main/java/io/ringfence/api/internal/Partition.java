@@ -40,8 +40,8 @@ public record Partition(int number, int count) {
         int owner = of(key, count);
         if (owner == number) return;
         throw new IllegalArgumentException(
-                ("the command's key belongs to partition %d of %d, and not to"
-                                + " partition %d: its sender has another key function")
+                ("the command's key belongs to partition %d of %d, and not to partition %d: its"
+                     + " sender has another key function, or an outdated number of partitions")
                         .formatted(owner, count, number));
     }
 }

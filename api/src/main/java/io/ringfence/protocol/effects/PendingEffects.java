@@ -75,11 +75,24 @@ public final class PendingEffects {
 
     private PendingEffects after(Acknowledgement acknowledged, EntryId entry, long stampMillis) {
         String name = acknowledged.outbox();
+        if (name.equals(Freeze.POSITION)) return afterFreeze(acknowledged, entry);
         OutboxQueue left = outbox(name).after(acknowledged, entry, stampMillis);
         TreePMap<String, OutboxQueue> after =
                 left.isEmpty() ? outboxes.minus(name) : outboxes.plus(name, left);
         PendingEffects next = new PendingEffects(byKey, byTime, after, written, timerBytes);
         return acknowledged.written() ? next.withWritten(name, acknowledged.upTo()) : next;
+    }
+
+    private PendingEffects afterFreeze(Acknowledgement change, EntryId entry) {
+        if (change.written()) return withWritten(Freeze.POSITION, new EventId(entry, 0));
+        if (written(Freeze.POSITION).isAfter(change.upTo())) return this;
+        return new PendingEffects(
+                byKey, byTime, outboxes, written.minus(Freeze.POSITION), timerBytes);
+    }
+
+    /** See {@link Freeze}. */
+    public boolean isFrozen() {
+        return written.containsKey(Freeze.POSITION);
     }
 
     /** A late acknowledgement does not lower what was written. */
@@ -161,9 +174,9 @@ public final class PendingEffects {
         return byTime.isEmpty() ? Optional.empty() : Optional.of(byTime.first());
     }
 
-    /** {@link Long#MAX_VALUE} without timers. */
+    /** {@link Long#MAX_VALUE} without timers, and while they are frozen. */
     public long nextTimerMillis() {
-        return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().atMillis();
+        return byTime.isEmpty() || isFrozen() ? Long.MAX_VALUE : byTime.first().atMillis();
     }
 
     /** The outboxes that contain events or dead letters, by name. */

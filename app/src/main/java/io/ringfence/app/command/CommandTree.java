@@ -2,6 +2,7 @@ package io.ringfence.app.command;
 
 import io.ringfence.app.command.admin.BackupCommand;
 import io.ringfence.app.command.admin.GroupCommands;
+import io.ringfence.app.command.admin.GroupFreeze;
 import io.ringfence.app.command.admin.InspectCommands;
 import io.ringfence.app.command.admin.MemberCommands;
 import io.ringfence.app.command.admin.OutboxCommands;
@@ -64,6 +65,7 @@ final class CommandTree {
                     Map.entry("activate", GroupCommands.Activate.class),
                     Map.entry("backup", BackupCommand.class),
                     Map.entry("restore", RecoveryCommands.Restore.class),
+                    Map.entry("unfreeze", GroupFreeze.Unfreeze.class),
                     Map.entry("export", KeyFiles.Export.class),
                     Map.entry("import", KeyFiles.Import.class),
                     Map.entry("new-epoch", GroupCommands.NewEpoch.class),

@@ -9,6 +9,7 @@ import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.log.Log;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -19,6 +20,8 @@ import java.util.UUID;
  * @param token the first entry of the current epoch
  * @param written the last event that the read model is known to have had; not in {@code waiting}
  * @param accepted the position that an operator has accepted
+ * @param handedOver present if this group started from a frozen backup: the last positions of the
+ *     retired partitions that it answers for, by their names
  */
 record PositionCheck(
         Founding founding,
@@ -26,7 +29,8 @@ record PositionCheck(
         EntryId token,
         EventId written,
         OutboxQueue waiting,
-        Optional<Position> accepted) {
+        Optional<Position> accepted,
+        Optional<Map<String, EventId>> handedOver) {
     /** The position must not be continued without an operator. */
     static final class Mismatch extends RuntimeException {
         final transient Position found;
@@ -50,10 +54,12 @@ record PositionCheck(
     /**
      * The position to continue from.
      *
+     * @param retired the stored positions of the retired partitions, until this group has taken
+     *     over
      * @throws Mismatch at a gap or a foreign position that was not accepted
      */
-    Position resume(Position found) {
-        Optional<Mismatch> mismatch = mismatch(found);
+    Position resume(Position found, Map<String, EventId> retired) {
+        Optional<Mismatch> mismatch = mismatch(found).or(() -> ofRetired(found, retired));
         if (mismatch.isEmpty()) return owned(found.event(), found.timeMillis());
         if (!accepted.equals(Optional.of(found))) throw mismatch.get();
         Position next = owned(written, 0);
@@ -72,6 +78,7 @@ record PositionCheck(
         boolean behind = written.isAfter(found.event());
         String gap = "lacks events that were delivered, up to " + written;
         if (isFromBeforeRestore(found)) {
+            if (handedOver.isPresent() && found.event().equals(written)) return Optional.empty();
             long contained = waiting.events().stream().filter(e -> contains(found, e)).count();
             return mismatch(
                     found,
@@ -102,6 +109,19 @@ record PositionCheck(
     private static Optional<Mismatch> mismatch(Position found, String kind, String why) {
         String at = found.isInitial() ? "has no position" : "is at event " + found.event();
         return Optional.of(new Mismatch(found, kind, "the read model " + at + ", and " + why));
+    }
+
+    private Optional<Mismatch> ofRetired(Position found, Map<String, EventId> retired) {
+        for (var each : retired.entrySet()) {
+            EventId last = handedOver.orElseThrow().get(each.getKey());
+            if (last.equals(each.getValue())) continue;
+            return mismatch(
+                    found,
+                    last.isAfter(each.getValue()) ? "gap" : "restored",
+                    "has the events of the former partition %s up to %s, but that partition ended at %s. Repair the read model"
+                            .formatted(each.getKey(), each.getValue(), last));
+        }
+        return Optional.empty();
     }
 
     private boolean isOwned(Position found) {

@@ -1,16 +1,22 @@
 package io.ringfence.internal.delivery;
 
+import io.ringfence.api.internal.Partition;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.outbox.Published;
 import io.ringfence.outbox.internal.Position;
 import io.ringfence.outbox.internal.PositionedTarget;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.partition.Handover;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
@@ -46,14 +52,16 @@ final class PositionedWrites<E> {
             EntryId token, PendingEffects pending, Supplier<List<Published<E>>> events) {
         ReplicaState replica = shared.published().replica().orElseThrow().state();
         EventId known = pending.written(outbox).max(written);
+        Founding founding = replica.founding().orElseThrow();
         PositionCheck check =
                 new PositionCheck(
-                        replica.founding().orElseThrow(),
+                        founding,
                         replica.log(),
                         token,
                         known,
                         pending.outbox(outbox).after(known),
-                        refused.filter(any -> shared.effects().isAccepted(outbox)));
+                        refused.filter(any -> shared.effects().isAccepted(outbox)),
+                        Handover.of(pending, founding.origin(), outbox).map(this::byName));
         PositionedTarget.Attempt attempt =
                 new PositionedTarget.Attempt(
                         shared.group(),
@@ -61,8 +69,16 @@ final class PositionedWrites<E> {
                         token.epoch().value(),
                         shared.effects().nextAttempt(),
                         statementTimeout,
+                        check.handedOver().map(Map::keySet).orElse(Set.of()),
                         check::resume);
         return () -> target.write(attempt, events.get());
+    }
+
+    private Map<String, EventId> byName(Handover handover) {
+        String whole = shared.group().substring(0, shared.group().lastIndexOf('-'));
+        Map<String, EventId> positions = new TreeMap<>();
+        handover.retired().forEach((p, last) -> positions.put(Partition.name(whole, p), last));
+        return positions;
     }
 
     void acknowledged(EventId upTo) {

@@ -93,7 +93,9 @@ public final class NodePartitions<C, R> {
         this.admission = new Admission(host, table, inFlight);
         this.replicas = new LocalReplicas<>(host, table, router, gate, this::view, inFlight);
         this.duties = new LeaderDuties(host, table, presence, inFlight);
-        this.calls = new PartitionCalls(host, this::view, this::replica);
+        this.calls =
+                new PartitionCalls(
+                        host, this::view, p -> Optional.ofNullable(replicas.running().get(p)));
         PlannerActor.start(host.system(), host.group(), table, presence, this::view);
         registerGauges(host.meters());
         var unused =
@@ -180,7 +182,14 @@ public final class NodePartitions<C, R> {
                 List.of(
                         quietAt,
                         all.stream()
-                                .map(r -> List.of(r.partition(), r.role(), r.ready(), r.epoch()))
+                                .map(
+                                        r ->
+                                                List.of(
+                                                        r.partition(),
+                                                        r.role(),
+                                                        r.ready(),
+                                                        r.epoch(),
+                                                        r.frozen()))
                                 .toList());
         boolean urgent = !roles.equals(reported);
         if (!urgent && !reportAt.isOver()) return;

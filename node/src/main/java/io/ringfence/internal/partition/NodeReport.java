@@ -53,6 +53,7 @@ public record NodeReport(
      * @param receivedPercent of the snapshot that it is fetching; -1 without one
      * @param backlog empty unless the leader is on this node
      * @param inFile whether its state is in a file, and not in the heap
+     * @param frozen whether it has applied a freeze
      */
     public record Replica(
             int partition,
@@ -62,7 +63,8 @@ public record NodeReport(
             long bytes,
             int receivedPercent,
             Backlog backlog,
-            boolean inFile) {
+            boolean inFile,
+            boolean frozen) {
         private static final long LAG_MAX = 1_000;
 
         /** A file's index takes about its size divided by this. The log counts as a buffer. */
@@ -83,14 +85,15 @@ public record NodeReport(
         }
 
         static Replica deleting(int partition) {
-            return new Replica(partition, DELETING, false, 0, 0, -1, Backlog.NONE, false);
+            return new Replica(partition, DELETING, false, 0, 0, -1, Backlog.NONE, false, false);
         }
 
         static Replica of(int partition, GroupContext shared) {
             PublishedState published = shared.published();
             PublishedState.View view = published.replica().orElse(null);
             if (view == null) {
-                return new Replica(partition, "starting", false, 0, 0, -1, Backlog.NONE, false);
+                return new Replica(
+                        partition, "starting", false, 0, 0, -1, Backlog.NONE, false, false);
             }
             ReplicaState state = view.state();
             ReplicaRole role = ReplicaStatusMapper.role(state, view.volatileState(), published);
@@ -116,7 +119,8 @@ public record NodeReport(
                             .fence()
                             .map(fence -> Backlog.of(shared.effects().status().outboxes()))
                             .orElse(Backlog.NONE),
-                    shared.entityFiles().isPresent());
+                    shared.entityFiles().isPresent(),
+                    shared.effects().pending().isFrozen());
         }
     }
 

@@ -23,7 +23,7 @@ public record OperatorCall(Action action, String outbox, Optional<String> event)
     static final String NAME = "operate";
 
     /** Lets the other node report its own timeout, which says more than no response. */
-    private static final Duration GRACE = Duration.ofSeconds(1);
+    static final Duration GRACE = Duration.ofSeconds(1);
 
     /** Nodes of other releases know these by their names. */
     public enum Action {
@@ -82,7 +82,7 @@ public record OperatorCall(Action action, String outbox, Optional<String> event)
                 .orElseGet(() -> EventId.endOf(EventId.parse(id + ".0").orElseThrow().entry()));
     }
 
-    private static JsonNode json(Outcome<EntryId> outcome) {
+    static JsonNode json(Outcome<EntryId> outcome) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         if (outcome instanceof Outcome.Done<EntryId> done) {
             return json.put("outcome", "done")
@@ -101,7 +101,7 @@ public record OperatorCall(Action action, String outbox, Optional<String> event)
         return rejection instanceof Rejection.Failed ? "failed" : "not-serving";
     }
 
-    private static Outcome<EntryId> outcome(PartitionCalls.Answer answer) {
+    static Outcome<EntryId> outcome(PartitionCalls.Answer answer) {
         if (answer.result().isEmpty()) {
             return answer.node().isEmpty()
                     ? new Outcome.Rejected<>(new Rejection.NotServing(answer.whyNot()))

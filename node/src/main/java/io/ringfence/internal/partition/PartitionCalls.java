@@ -3,7 +3,6 @@ package io.ringfence.internal.partition;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ringfence.GroupHandle;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.protocol.ReplicaId;
 import java.time.Duration;
@@ -26,7 +25,7 @@ public final class PartitionCalls {
     /** What a replica does for another node. Nodes of other releases call it by its name. */
     interface Operation {
         /** Must not block. The message of a failure is the reason that the caller gets. */
-        CompletionStage<? extends JsonNode> run(GroupHandle<?, ?> replica, JsonNode parameters);
+        CompletionStage<? extends JsonNode> run(RunningReplica<?, ?> replica, JsonNode parameters);
     }
 
     /**
@@ -38,21 +37,24 @@ public final class PartitionCalls {
     private static final Map<String, Operation> OPERATIONS =
             Map.of(
                     OperatorCall.NAME,
-                    OperatorCall::serve,
+                    (replica, parameters) -> OperatorCall.serve(replica.handle(), parameters),
                     PartitionsInspector.OPERATION,
-                    PartitionsInspector::serve,
+                    (replica, parameters) ->
+                            PartitionsInspector.serve(replica.handle(), parameters),
+                    Freezing.NAME,
+                    Freezing::serve,
                     "transfer",
-                    LeaderTransfers::run);
+                    (replica, parameters) -> LeaderTransfers.run(replica.handle(), parameters));
 
     private final PartitionHost<?, ?> host;
     private final Supplier<PartitionsView> view;
-    private final IntFunction<Optional<? extends GroupHandle<?, ?>>> replicas;
+    private final IntFunction<Optional<? extends RunningReplica<?, ?>>> replicas;
     private final JsonExchange exchange;
 
     PartitionCalls(
             PartitionHost<?, ?> host,
             Supplier<PartitionsView> view,
-            IntFunction<Optional<? extends GroupHandle<?, ?>>> replicas) {
+            IntFunction<Optional<? extends RunningReplica<?, ?>>> replicas) {
         this.host = host;
         this.view = view;
         this.replicas = replicas;
@@ -111,7 +113,7 @@ public final class PartitionCalls {
     private CompletionStage<JsonNode> serve(JsonNode request) {
         Operation operation = OPERATIONS.get(request.path("operation").asText());
         if (operation == null) return refused(host.here() + " runs an earlier release");
-        Optional<? extends GroupHandle<?, ?>> replica =
+        Optional<? extends RunningReplica<?, ?>> replica =
                 replicas.apply(request.path("partition").asInt());
         if (replica.isEmpty()) return refused(host.here() + " no longer runs a replica");
         return CompletableFuture.completedFuture(request.path("parameters"))

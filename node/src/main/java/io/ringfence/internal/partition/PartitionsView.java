@@ -70,6 +70,13 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
                 .orElse(NodeReport.Backlog.NONE);
     }
 
+    public boolean isFrozen(int partition) {
+        return leader(partition)
+                .flatMap(node -> replica(node, partition))
+                .filter(NodeReport.Replica::frozen)
+                .isPresent();
+    }
+
     boolean isReady(String node, int partition) {
         return replica(node, partition).filter(NodeReport.Replica::ready).isPresent();
     }

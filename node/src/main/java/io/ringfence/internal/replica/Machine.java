@@ -527,8 +527,7 @@ public final class Machine<S, C, R> {
     R callQuery(S now, C query) {
         R answer =
                 stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine
-                        ? machine.definition()
-                                .query(now, context(applied, stampMillis, Metadata.NONE), query)
+                        ? machine.query(now, context(applied, stampMillis, Metadata.NONE), query)
                         : stateMachine.query(now, query);
         return requireNonNull(answer, "query returned null");
     }

@@ -1,11 +1,14 @@
 package io.ringfence.outbox.internal;
 
+import io.ringfence.protocol.effects.EventId;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 /**
@@ -19,7 +22,9 @@ public interface PositionedTarget<P> {
      *
      * @param owner differs between groups of the same name, and after a restore
      * @param epoch with {@code number}, higher for each later attempt of the same owner
-     * @param resume gets the stored position, and returns the one to continue from, or throws
+     * @param retired other groups, whose positions are read while this one has another owner
+     * @param resume gets the stored position and those others, and returns the one to continue
+     *     from, or throws
      */
     record Attempt(
             String group,
@@ -27,7 +32,8 @@ public interface PositionedTarget<P> {
             long epoch,
             long number,
             Duration statementTimeout,
-            UnaryOperator<Position> resume) {}
+            Set<String> retired,
+            BiFunction<Position, Map<String, EventId>, Position> resume) {}
 
     /**
      * Writes the events that follow the position. Without events it only checks the position.

@@ -60,7 +60,13 @@ class PositionCheckTest {
                         .with("out", new OutboxEvent(event(2, 7), 70, Payload.EMPTY, 0))
                         .with("out", new OutboxEvent(event(2, 8), 80, Payload.EMPTY, 0));
         return new PositionCheck(
-                founding, LOG, EntryId.of(2, 1), event(2, 2), pending.outbox("out"), accepted);
+                founding,
+                LOG,
+                EntryId.of(2, 1),
+                event(2, 2),
+                pending.outbox("out"),
+                accepted,
+                Optional.empty());
     }
 
     @ParameterizedTest(name = "{0}")
@@ -100,14 +106,14 @@ class PositionCheckTest {
         assertThat(stop(check, found)).isEqualTo(row.getString(6));
         Position another = new Position(event(7, 7), 7, owner);
         assertThat(stop(check(restored, Optional.of(another)), found)).isEqualTo(row.getString(6));
-        Position resumed = check(restored, Optional.of(found)).resume(found);
+        Position resumed = check(restored, Optional.of(found)).resume(found, Map.of());
         assertThat(resumed.event()).isEqualTo(event(2, row.getLong(7)));
         assertThat(stop(check, resumed)).isEqualTo("none");
     }
 
     private static String stop(PositionCheck check, Position found) {
         try {
-            check.resume(found);
+            check.resume(found, Map.of());
             return "none";
         } catch (PositionCheck.Mismatch e) {
             return e.kind;

@@ -9,6 +9,7 @@ import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.Freeze;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
@@ -185,6 +186,7 @@ final class LeaderCommands {
         SpeculativeState.Prepared prepared =
                 r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
         Optional<Rejection> full = prepared.awaitedUpgrade().map(Rejection.Overloaded::ofUpgrade);
+        if (full.isEmpty()) full = frozen(step, prepared);
         if (full.isEmpty()) full = growth.rejection(step, m, prepared);
         if (full.isEmpty()) full = backPressure(step, prepared);
         if (full.isPresent()) {
@@ -216,6 +218,17 @@ final class LeaderCommands {
                         + ", and the receiver still uses version "
                         + log.version()
                         + ", until it learns of the activation");
+    }
+
+    /** A retry changes nothing, so it still gets its first outcome. */
+    private Optional<Rejection> frozen(LeaderStep step, SpeculativeState.Prepared prepared) {
+        boolean rejected =
+                prepared.after() instanceof DecidingState<?> after
+                        && after.effects().isFrozen()
+                        && prepared.entry().content() instanceof Content.Decided c
+                        && !(c.events().isEmpty() && c.effects().isEmpty())
+                        && rules.heedsFreeze(c.effects().acknowledged().isPresent());
+        return rejected ? Optional.of(overloaded(step, Freeze.REASON)) : Optional.empty();
     }
 
     private Optional<Rejection> backPressure(LeaderStep step, SpeculativeState.Prepared prepared) {

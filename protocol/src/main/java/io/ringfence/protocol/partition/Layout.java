@@ -29,7 +29,8 @@ public record Layout(
                             + partitions
                             + " partitions, but the cluster has "
                             + count
-                            + ". The number of partitions cannot change");
+                            + ". The number of partitions cannot change in place; for entities, see"
+                            + " ringfence restore --partitions");
         }
         for (var each : keys.entrySet()) {
             String theirs = known.getOrDefault(each.getKey(), each.getValue());

@@ -95,6 +95,15 @@ public final class RecoveryRules {
         return List.of(new Event.Started(fresh), new Event.RebuildStarted(provisional));
     }
 
+    /**
+     * The first events of a replica of the table after a restore. The table starts empty, but its
+     * epochs are the fencing tokens of leader tasks, so they continue above those of the old table.
+     */
+    public static List<Event> restoreTable(String nonce, long wallMillis) {
+        Term term = GroupRecovery.firstEntryId(Term.ZERO, EntryId.ZERO, wallMillis).epoch();
+        return List.of(new Event.Started(Incarnation.first(nonce)), new Event.TermAdvanced(term));
+    }
+
     private static SortedMap<ReplicaId, Incarnation> only(ReplicaId voter, Incarnation as) {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
         voters.put(voter, as);

@@ -458,6 +458,11 @@ public class SafetyRules {
         return !accepted;
     }
 
+    /** A frozen partition takes messages, but no commands of clients (ADR 0076). */
+    public boolean heedsFreeze(boolean message) {
+        return !message;
+    }
+
     /** The error of a dead letter takes only the room that its outbox has (ADR 0065). */
     public boolean shortensErrors() {
         return true;

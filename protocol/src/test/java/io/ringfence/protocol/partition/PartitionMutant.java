@@ -27,6 +27,22 @@ public enum PartitionMutant {
             return MessageMutants.FULL_FOR_MESSAGES;
         }
     },
+    /** A frozen partition takes the commands of clients. */
+    FREEZE_IGNORED {
+        @Override
+        public SafetyRules safety() {
+            return MessageMutants.FREEZE_IGNORED;
+        }
+    },
+
+    /** A frozen partition rejects messages too. */
+    MESSAGES_FROZEN {
+        @Override
+        public SafetyRules safety() {
+            return MessageMutants.MESSAGES_FROZEN;
+        }
+    },
+
     /** A node deletes a replica without asking the partition's leader. */
     DELETION_BY_THE_TABLE {
         @Override

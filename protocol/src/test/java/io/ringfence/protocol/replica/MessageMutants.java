@@ -20,5 +20,21 @@ public final class MessageMutants {
                 }
             };
 
+    public static final SafetyRules FREEZE_IGNORED =
+            new SafetyRules() {
+                @Override
+                public boolean heedsFreeze(boolean message) {
+                    return false;
+                }
+            };
+
+    public static final SafetyRules MESSAGES_FROZEN =
+            new SafetyRules() {
+                @Override
+                public boolean heedsFreeze(boolean message) {
+                    return true;
+                }
+            };
+
     private MessageMutants() {}
 }

@@ -1,8 +1,10 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Freeze;
 import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -31,6 +33,8 @@ final class MessageLedger {
         private final Map<String, EventId> received = new TreeMap<>();
 
         private final Set<String> parked = new TreeSet<>();
+
+        private Optional<EntryId> frozenAt = Optional.empty();
     }
 
     private record Message(int from, int to, EventId previous, EventId id) {}
@@ -60,6 +64,12 @@ final class MessageLedger {
         Optional<String> decided = SimMessageMachine.decidedMessage(c);
         String outbox = c.effects().acknowledged().map(Acknowledgement::outbox).orElse("");
         Book book = books.get(partition);
+        boolean starts = outbox.isEmpty() && !(c.events().isEmpty() && c.effects().isEmpty());
+        Ledger.check(
+                !starts || book.frozenAt.isEmpty(),
+                "a frozen partition starts nothing",
+                "entry:",
+                entry);
         if (outbox.equals(Envelope.PARKED)) {
             decided.ifPresent(
                     id -> Ledger.check(book.parked.contains(id), ONCE, "not parked:", id, entry));
@@ -97,6 +107,16 @@ final class MessageLedger {
                 .ifPresent(a -> book.received.merge(a.outbox(), a.upTo(), EventId::max));
         SimMessageMachine.decidedMessage(c).ifPresent(book.parked::remove);
         parkedBy(c).ifPresent(book.parked::add);
+        c.effects()
+                .acknowledged()
+                .filter(a -> a.outbox().equals(Freeze.START.outbox()))
+                .ifPresent(
+                        a ->
+                                book.frozenAt =
+                                        a.written()
+                                                ? Optional.of(entry.id())
+                                                : book.frozenAt.filter(
+                                                        at -> at.compareTo(a.upTo().entry()) > 0));
         List<Sent> sent = c.effects().sent();
         for (int i = 0; i < sent.size(); i++) {
             if (sent.get(i).failure().isPresent()) continue;
@@ -110,6 +130,11 @@ final class MessageLedger {
     /** The last message that one partition has committed for another. */
     EventId sent(int from, int to) {
         return books.get(from).sent.getOrDefault(to, EventId.ZERO);
+    }
+
+    EntryId last(int partition) {
+        List<Entry> log = books.get(partition).log;
+        return log.get(log.size() - 1).id();
     }
 
     EventId received(int from, int to) {

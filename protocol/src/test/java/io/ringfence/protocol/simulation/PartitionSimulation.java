@@ -3,6 +3,7 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.Freeze;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.partition.MessageCut;
@@ -118,6 +119,7 @@ final class PartitionSimulation {
         if (draws.has("lost zone", 50)) then(outages::loseZone);
         if (draws.has("stale table", 20)) then(this::wipeFirstNode);
         if (draws.has("full of messages", 20)) fillHeaps();
+        if (draws.has("freeze", 25)) then(this::freeze);
         if (draws.has("dead node drained", 20)) then(this::drainDeadNode);
         if (draws.has("late recovery", 25)) then(new SimRecovery(cluster)::strike);
         // These scenarios have time limits, in which nothing else moves a leader.
@@ -152,6 +154,28 @@ final class PartitionSimulation {
         requireDrain(DRAIN + ", in full heaps");
         table.count("full heaps drained");
         rest();
+    }
+
+    /** Clients go on, and a leader crashes, while the messages drain. */
+    private void freeze() {
+        repeat(
+                REST,
+                () -> partitions().forEach(p -> operator.acknowledge(p, Freeze.START)),
+                () -> partitions().allMatch(p -> cluster.effects(p).isFrozen()));
+        cluster.partitions().get(0).leader().map(table::beside).ifPresent(table::crash);
+        table.pass(table.servingMillis());
+        cluster.heal(table.nodes());
+        requireDrain(DRAIN + ", in a frozen group");
+        table.count("frozen groups drained");
+        repeat(
+                REST,
+                () ->
+                        partitions()
+                                .forEach(
+                                        p ->
+                                                operator.acknowledge(
+                                                        p, Freeze.end(cluster.messages.last(p)))),
+                () -> partitions().noneMatch(p -> cluster.effects(p).isFrozen()));
     }
 
     /** An initial node loses its disk, and is cut off once it has the first rows again. */

@@ -45,6 +45,7 @@ class PartitionSimulationTest {
                         "leaders moved",
                         "majorities checked",
                         "partitions recovered",
+                        "frozen groups drained",
                         "gaps");
     }
 
@@ -78,9 +79,11 @@ class PartitionSimulationTest {
     @ParameterizedTest
     @CsvSource({
         "UNCOMMITTED_RESPONSE, 3, only a recovery leaves a gap",
-        "GAPS_NOT_PROBED, 2, the partitions agree on their messages",
+        "GAPS_NOT_PROBED, 5, the partitions agree on their messages",
         "REPLIES_THROTTLED, 1, accepted messages drain",
         "FULL_FOR_MESSAGES, 1, accepted messages drain",
+        "FREEZE_IGNORED, 1, a frozen partition starts nothing",
+        "MESSAGES_FROZEN, 3, accepted messages drain",
         "DELETION_BY_THE_TABLE, 6, no voter's replica is deleted",
         "BOOTSTRAP_BY_A_STALE_TABLE, 1, one leader an epoch",
         "DATA_AWAITS_THE_TABLE, 5, a partition with a majority serves",
@@ -109,6 +112,7 @@ class PartitionSimulationTest {
             case GAPS_NOT_PROBED -> with(seed, "late recovery");
             case REPLIES_THROTTLED -> with(seed, "calm start");
             case FULL_FOR_MESSAGES -> with(seed, "full of messages");
+            case FREEZE_IGNORED, MESSAGES_FROZEN -> with(seed, "freeze");
             case DELETION_BY_THE_TABLE -> with(seed, "calm start", "drains");
             case BOOTSTRAP_BY_A_STALE_TABLE ->
                     with(seed, "one initial node", "stale table").with("snapshots", false);

@@ -3,7 +3,10 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
+import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.Row;
@@ -12,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 
 /** A simulated operator, who adds nodes to a cluster with partitions, and drains them. */
 final class SimOperator {
@@ -88,6 +92,14 @@ final class SimOperator {
     /** The change may be lost. */
     void submit(PlacementChange change) {
         anyNode().ifPresent(from -> cluster.requests.submit(from, change, any -> {}));
+    }
+
+    /** The request may be lost. */
+    void acknowledge(int partition, Acknowledgement change) {
+        LongFunction<Message> message =
+                request -> new MachineMessage.Acknowledge(request, change, Optional.empty());
+        Simulation group = cluster.partitions().get(partition);
+        anyNode().ifPresent(from -> cluster.requests.call(from, group, message, any -> {}));
     }
 
     private Optional<SimNode> anyNode() {

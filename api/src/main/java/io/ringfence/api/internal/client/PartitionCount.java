@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Learns the number of partitions once, from any replica of the placement table. The number never
- * changes, so it needs no leader. Thread-safe.
+ * Learns the number of partitions from any replica of the placement table. Only a restore changes
+ * the number, so it needs no leader. Thread-safe.
  */
 final class PartitionCount {
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
@@ -27,6 +27,8 @@ final class PartitionCount {
     /** The attempt that all callers share, or the one that succeeded. */
     private volatile CompletableFuture<Outcome<Integer>> attempt =
             CompletableFuture.completedFuture(notYet("it was not asked"));
+
+    private Deadline nextCheck = Deadline.after(Duration.ZERO);
 
     PartitionCount(String group, Requester<?, ?> table) {
         this.group = group;
@@ -61,15 +63,31 @@ final class PartitionCount {
 
     private synchronized CompletableFuture<Outcome<Integer>> current() {
         if (attempt.isDone() && !(attempt.join() instanceof Outcome.Done<Integer>)) {
-            attempt =
-                    table.send(
-                                    new Operation.Query(Partition.COUNT_QUERY, Consistency.LOCAL),
-                                    ATTEMPT)
-                            .thenApply(this::count)
-                            .thenCompose(this::paced)
-                            .toCompletableFuture();
+            attempt = query().thenCompose(this::paced).toCompletableFuture();
         }
         return attempt;
+    }
+
+    private CompletionStage<Outcome<Integer>> query() {
+        return table.send(new Operation.Query(Partition.COUNT_QUERY, Consistency.LOCAL), ATTEMPT)
+                .thenApply(this::count);
+    }
+
+    /** A service may outlive the nodes, so a rejection makes it check the number again. */
+    <T> Outcome<T> checkedBy(Outcome<T> outcome) {
+        if (outcome instanceof Outcome.Rejected<T>) checkAgain();
+        return outcome;
+    }
+
+    private synchronized void checkAgain() {
+        if (!nextCheck.isOver()) return;
+        nextCheck = Deadline.after(ATTEMPT);
+        query().thenAccept(
+                        now -> {
+                            if (now instanceof Outcome.Done<Integer>) {
+                                attempt = CompletableFuture.completedFuture(now);
+                            }
+                        });
     }
 
     private CompletionStage<Outcome<Integer>> paced(Outcome<Integer> outcome) {

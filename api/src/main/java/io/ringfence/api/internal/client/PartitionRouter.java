@@ -161,7 +161,8 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
                                         ? unlessStopping(
                                                 () -> send.apply(Partition.of(its, done.result())))
                                         : CompletableFuture.completedFuture(
-                                                Requester.notDone(known)));
+                                                Requester.notDone(known)))
+                .thenApply(count::checkedBy);
     }
 
     /** An actor system that is terminating starts no more actors. */

@@ -20,6 +20,14 @@ public final class EntityPages {
 
     private EntityPages() {}
 
+    /** Entities in the order of their ids. */
+    interface Sorted {
+        /** The next entity, which is valid until {@link #skip}; null after the last. */
+        Cursor peek();
+
+        void skip();
+    }
+
     static byte[] head(long count) {
         return ByteBuffer.allocate(HEAD_BYTES).put(VERSION).putLong(count).array();
     }
@@ -73,7 +81,7 @@ public final class EntityPages {
     }
 
     /** Packs the remaining entities of a scan into pages. */
-    static Iterator<byte[]> records(long count, EntityScan scan) {
+    static Iterator<byte[]> records(long count, Sorted scan) {
         return new Iterator<>() {
             private final ByteBuffer buffer = ByteBuffer.allocate(PAGE_BYTES);
             private boolean started;
@@ -93,7 +101,7 @@ public final class EntityPages {
         };
     }
 
-    private static byte[] page(EntityScan scan, ByteBuffer buffer) {
+    private static byte[] page(Sorted scan, ByteBuffer buffer) {
         Cursor each = scan.peek();
         ByteBuffer page = each.size() > PAGE_BYTES ? ByteBuffer.allocate(each.size()) : buffer;
         for (; each != null && each.size() <= page.remaining(); each = scan.peek()) {

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * the next table after a switch, so it keeps no file open and may be abandoned. Blocks.
  */
 @SuppressWarnings("ReferenceEquality") // tables and cursors have an identity
-final class EntityScan implements Iterator<Map.Entry<String, byte[]>> {
+final class EntityScan implements Iterator<Map.Entry<String, byte[]>>, EntityPages.Sorted {
     private final SortedChanges changes;
     private final Supplier<EntityTable> tables;
     private final Cursor stored = new Cursor();
@@ -40,8 +40,8 @@ final class EntityScan implements Iterator<Map.Entry<String, byte[]>> {
         this.changed = changes.next();
     }
 
-    /** The next entity, which is valid until {@link #skip}; null after the last. */
-    Cursor peek() {
+    @Override
+    public Cursor peek() {
         while (peeked == null) {
             while (!stored.isValid() && !tableEnded) readPage();
             if (tableEnded && changed == null) return null;
@@ -59,7 +59,8 @@ final class EntityScan implements Iterator<Map.Entry<String, byte[]>> {
         return changed == null ? -1 : stored.compareTo(changed);
     }
 
-    void skip() {
+    @Override
+    public void skip() {
         if (peeked == stored) skipStored();
         else changed = changes.next();
         peeked = null;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Durations;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
@@ -25,8 +26,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -47,9 +50,31 @@ public final class BackupCommand extends ClientCommand {
                     "Where to save it. For a group with partitions, a new or empty directory.")
     private Path file;
 
+    @Option(
+            names = "--freeze",
+            description =
+                    "For entities: first stop commands and timers, and let messages and outboxes"
+                            + " drain. The group stays frozen, and the backup can be restored with"
+                            + " another number of partitions.")
+    private boolean freezes;
+
+    @Option(
+            names = "--drain-timeout",
+            paramLabel = "T",
+            defaultValue = "60s",
+            description =
+                    "With --freeze: how long messages and outboxes may take, before the command"
+                            + " unfreezes the group and fails (default: ${DEFAULT-VALUE}).")
+    private String drainTimeout;
+
     @Override
     public Integer call() throws InterruptedException {
-        if (hasPartitions()) return new PartitionsBackup(this, file).save();
+        if (freezes) {
+            try (GroupFreeze freeze = new GroupFreeze(this, Durations.parse(drainTimeout))) {
+                return new PartitionsBackup(this, file, Optional.of(freeze)).save();
+            }
+        }
+        if (hasPartitions()) return new PartitionsBackup(this, file, Optional.empty()).save();
         if (Files.isDirectory(file)) {
             throw new CommandFailure(Exit.USAGE, file + " is a directory: name a file in it");
         }
@@ -68,7 +93,7 @@ public final class BackupCommand extends ClientCommand {
     }
 
     /** Only such a group has the route, which the token need not be allowed to read. */
-    private boolean hasPartitions() {
+    boolean hasPartitions() {
         return client().outcomeOf(client().request("/v1/partitions"))
                 .response()
                 .filter(found -> found.isOk() || found.status() == FORBIDDEN)

@@ -39,7 +39,7 @@ public final class OutboxCommands {
         return count + (count == 1 ? " dead letter" : " dead letters");
     }
 
-    private static String title(JsonNode outbox) {
+    static String title(JsonNode outbox) {
         String partition = outbox.has("group") ? " of " + outbox.path("group").asText() : "";
         return "outbox " + outbox.path("name").asText() + partition;
     }

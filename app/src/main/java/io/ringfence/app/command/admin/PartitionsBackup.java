@@ -5,6 +5,7 @@ import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.BackupSet;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.FrozenBackup;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
@@ -26,12 +27,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Saves all partitions of a group as one consistent {@link BackupSet}. */
-record PartitionsBackup(BackupCommand command, Path directory) {
+record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFreeze> freeze) {
     private static final int ATTEMPTS = 3;
+    private static final String STAYS_FROZEN =
+            "The group stays frozen. Stop its nodes, and run ringfence restore with --partitions,"
+                    + " or run ringfence unfreeze.";
 
     int save() throws InterruptedException {
         try {
             requireEmpty();
+            freeze.ifPresent(GroupFreeze::start);
             for (int attempt = 1; ; attempt++) {
                 try {
                     return saveOnce();
@@ -61,6 +66,7 @@ record PartitionsBackup(BackupCommand command, Path directory) {
     }
 
     private int saveOnce() throws IOException, InterruptedException {
+        if (freeze.isPresent()) freeze.get().awaitDrained();
         JsonNode marks = command.requestSnapshot("/v1/partitions/snapshot");
         List<BackupHeader> saved = fetchAll(marks.path("partitions"));
         BackupSet set =
@@ -76,7 +82,11 @@ record PartitionsBackup(BackupCommand command, Path directory) {
                             + ". If a recovery has lost these messages, accept that with ringfence"
                             + " outbox accept --all");
         }
-        set.writeManifest();
+        if (freeze.isEmpty()) set.writeManifest();
+        else if (FrozenBackup.of(set).isPresent()) freeze.get().keepFor(set);
+        else
+            throw new IOException(
+                    "messages were still in flight, or a release or the freeze has changed");
         long bytes = saved.stream().mapToLong(each -> each.chunks().bytes()).sum();
         JsonNode json =
                 Json.object()
@@ -87,7 +97,8 @@ record PartitionsBackup(BackupCommand command, Path directory) {
         return command.printResult(
                 json,
                 "saved %d partitions of the group %s, %,d bytes, to %s"
-                        .formatted(saved.size(), set.group(), bytes, directory));
+                                .formatted(saved.size(), set.group(), bytes, directory)
+                        + (freeze.isPresent() ? System.lineSeparator() + STAYS_FROZEN : ""));
     }
 
     /** All at once, because a busy replica soon replaces a snapshot that nobody is reading. */

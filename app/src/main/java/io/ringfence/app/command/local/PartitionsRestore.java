@@ -1,27 +1,61 @@
 package io.ringfence.app.command.local;
 
+import io.ringfence.api.internal.Partition;
 import io.ringfence.app.GroupReplica;
 import io.ringfence.app.StoppedNode;
 import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.BackupSet;
+import io.ringfence.app.command.support.FrozenBackup;
 import io.ringfence.internal.partition.RestoreMark;
 import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.partition.FirstRows;
+import io.ringfence.protocol.partition.RecoveryRules;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
  * Restores the partitions of a {@link BackupSet} of which one node is the first.
  *
  * @param voters the initial nodes of the new cluster
+ * @param count the partitions of the new cluster
  */
-record PartitionsRestore(Console console, BackupSet set, GroupReplica table, List<String> voters) {
+record PartitionsRestore(
+        Console console,
+        BackupSet set,
+        GroupReplica table,
+        List<String> voters,
+        int count,
+        Optional<FrozenBackup> frozen) {
+    PartitionsRestore {
+        if (count != set.digests().size() && frozen.isEmpty()) {
+            throw new StartupException(
+                    "the backup has %d partitions. To change that number, save a group of entities with ringfence backup --freeze"
+                            .formatted(set.digests().size()));
+        }
+    }
+
+    private void restore(int partition, StoppedNode node) throws IOException {
+        if (frozen.isPresent()) {
+            try (Repartition part =
+                    new Repartition(frozen.get(), new Partition(partition, count), console)) {
+                part.into(node);
+            }
+        } else {
+            try (DataInputStream in = set.open(partition)) {
+                node.restore(BackupHeader.read(in), in, bytes -> {});
+            }
+        }
+    }
+
     /** The node is marked as incomplete until all of its partitions are written. */
     void into(StoppedNode node, Path dataDirectory) throws IOException {
-        int count = set.digests().size();
+
         List<Integer> own =
                 IntStream.range(0, count)
                         .filter(p -> FirstRows.firstNode(p, voters).equals(table.replica().name()))
@@ -30,11 +64,13 @@ record PartitionsRestore(Console console, BackupSet set, GroupReplica table, Lis
         new RestoreMark("", count, voters).write(dataDirectory, table.group());
         Console.Progress progress = console.progress("partitions restored", own.size());
         for (int i = 0; i < own.size(); i++) {
-            try (DataInputStream in = set.open(own.get(i))) {
-                node.restore(BackupHeader.read(in), in, bytes -> {});
-            }
+            restore(own.get(i), node);
             progress.at(i + 1L);
         }
+        String nonce = UUID.randomUUID().toString();
+        node.write(
+                table.group(),
+                empty -> RecoveryRules.restoreTable(nonce, System.currentTimeMillis()));
         new RestoreMark(set.id(), count, voters).write(dataDirectory, table.group());
         console.out()
                 .printf(

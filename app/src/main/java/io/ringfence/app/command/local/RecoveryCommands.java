@@ -2,6 +2,7 @@ package io.ringfence.app.command.local;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.app.GroupReplica;
 import io.ringfence.app.Logging;
 import io.ringfence.app.NodeSettings;
@@ -10,6 +11,7 @@ import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.BackupSet;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.FrozenBackup;
 import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.LoadedSettings;
@@ -333,6 +335,14 @@ public final class RecoveryCommands {
                                 + " withVoters.")
         private List<String> voters = new ArrayList<>();
 
+        @Option(
+                names = "--partitions",
+                paramLabel = "N",
+                description =
+                        "For a backup with --freeze: the new number of partitions, as in"
+                                + " withPartitions (default: that of the backup).")
+        private Integer partitions;
+
         @Mixin private ReplicaOptions replica;
 
         @Option(
@@ -355,7 +365,17 @@ public final class RecoveryCommands {
             Logging.useStandardError();
             GroupReplica chosen = validated(replica::toGroupReplica);
             Optional<Database> external = validated(database::database);
+            if (partitions != null && (partitions < 1 || partitions > Partition.COUNT_MAX)) {
+                throw usageError("--partitions must be from 1 to " + Partition.COUNT_MAX);
+            }
             if (Files.isDirectory(file)) return restorePartitions(chosen, external);
+            if (partitions != null) {
+                throw usageError(
+                        "--partitions needs the directory that ringfence backup --freeze has saved,"
+                                + " and "
+                                + file
+                                + " is not a directory");
+            }
             try (DataInputStream in =
                     new DataInputStream(new BufferedInputStream(Input.file(file)))) {
                 BackupHeader header = BackupHeader.read(in);
@@ -402,9 +422,13 @@ public final class RecoveryCommands {
                                     + chosen.group());
                 }
                 GroupReplica table = new GroupReplica(set.group(), chosen.replica());
+                int count = partitions == null ? set.digests().size() : partitions;
+                PartitionsRestore restore =
+                        new PartitionsRestore(
+                                console, set, table, nodes, count, FrozenBackup.of(set));
                 try (StoppedNode node =
                         StoppedNode.create(table, dataDirectory, external, settings.file())) {
-                    new PartitionsRestore(console, set, table, nodes).into(node, dataDirectory);
+                    restore.into(node, dataDirectory);
                 }
                 return Exit.OK;
             } catch (IOException | StartupException e) {

@@ -6,8 +6,9 @@ import io.ringfence.api.internal.Partition;
 import io.ringfence.app.command.Console;
 import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.StartupException;
-import io.ringfence.persistence.snapshot.SnapshotHead;
+import io.ringfence.persistence.snapshot.BackupRecords;
 import io.ringfence.protocol.partition.MessageCut;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -125,8 +126,11 @@ public record BackupSet(Path directory, String group, List<String> digests) {
         List<MessageCut> cuts = new ArrayList<>();
         for (int p = 0; p < digests.size(); p++) {
             try (DataInputStream in = open(p)) {
-                BackupHeader.read(in);
-                cuts.add(MessageCut.of(SnapshotHead.effects(in), digests.size()));
+                ChunkedSnapshot chunks = BackupHeader.read(in).chunks();
+                cuts.add(
+                        MessageCut.of(
+                                BackupRecords.read(in, chunks, bytes -> {}).effects(),
+                                digests.size()));
             }
         }
         List<String> all = MessageCut.conflicts(cuts);

@@ -17,6 +17,7 @@ import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.status.PartitionsJson;
 import io.ringfence.http.internal.status.PartitionsStatus;
 import io.ringfence.http.internal.status.StatusRoutes;
+import io.ringfence.internal.partition.Freezing;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.OperatorCall;
 import io.ringfence.internal.partition.OperatorCall.Action;
@@ -41,6 +42,8 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
         routes.on("GET", "/v1/partitions", Access.STATUS, this::show)
                 .on("POST", "/v1/partitions/drain", Access.OPERATE, this::drain)
                 .on("POST", "/v1/partitions/snapshot", Access.OPERATE, this::snapshot)
+                .on("POST", "/v1/partitions/freeze", Access.OPERATE, r -> freeze(r, true))
+                .on("POST", "/v1/partitions/unfreeze", Access.OPERATE, r -> freeze(r, false))
                 .on("GET", "/v1/backup", Access.OPERATE, this::refuseBackup);
         new OutboxRoutes(new PartitionOutboxes(settings, each())).addTo(routes);
         extend(routes, "/v1/snapshot", settings, (p, within) -> current().mark(p, within));
@@ -67,7 +70,10 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
     private Response shown(PartitionsStatus status, Optional<Integer> only) {
         IntStream shown = status.view().partitions().filter(p -> only.orElse(p) == p);
         return Json.response(
-                200, new PartitionsJson(group, status.view()).of(shown, status.health()));
+                200,
+                new PartitionsJson(group, status.view())
+                        .of(shown, status.health())
+                        .and("entities", hasEntities()));
     }
 
     /**
@@ -152,6 +158,19 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
                                 JsonObject.with("node", node)
                                         .and("draining", done.result().isDraining(node))
                                         .and("replicas", done.result().replicasOn(node))));
+    }
+
+    private boolean hasEntities() {
+        return !hosted.kindNames().isEmpty();
+    }
+
+    /** Earlier releases would ignore a freeze, but run no entities. */
+    private CompletionStage<Response> freeze(Request request, boolean frozen) {
+        if (!hasEntities()) throw Refusal.badRequest("only a group of entities can be frozen");
+        Duration within = Requests.timeout(request, settings.forOperators());
+        return each().send(
+                        Optional.empty(), p -> Freezing.send(current().calls(), p, frozen, within))
+                .thenApply(all -> EachPartition.report(new JsonObject(), all, Json::entryId));
     }
 
     private CompletionStage<Response> snapshot(Request request) {

@@ -97,6 +97,7 @@ public record PartitionsJson(String group, PartitionsView view) {
                 .and("name", Partition.name(group, p))
                 .and("leader", view.leader(p))
                 .and("nodes", row.nodes())
+                .and("frozen", view.isFrozen(p))
                 .and(
                         "move",
                         row.move()

@@ -11,6 +11,7 @@ import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.effects.Freeze;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -78,6 +79,9 @@ public record PartitionsStatus(
 
     private List<String> problems() {
         List<String> problems = new ArrayList<>();
+        if (view.partitions().anyMatch(view::isFrozen)) {
+            problems.add("Commands are rejected, and timers wait, because " + Freeze.REASON);
+        }
         List<String> full = GroupHealth.shortages(table, true);
         if (!full.isEmpty()) {
             problems.add(

@@ -1,0 +1,171 @@
+package io.ringfence.app.command.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.app.command.support.BackupSet;
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Table;
+import io.ringfence.internal.client.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+
+/**
+ * Freezes a group of entities for {@code backup --freeze}, and waits for its messages and outboxes.
+ * Closing undoes that freeze, unless the backup was saved.
+ */
+public final class GroupFreeze implements AutoCloseable {
+    private static final String UNFREEZE = "/v1/partitions/unfreeze";
+    private static final long POLL_MILLIS = 100;
+    private static final int REASONS_MAX = 5;
+
+    private final BackupCommand command;
+    private final Duration limit;
+    private final Thread onInterrupt = new Thread(this::undo, "unfreeze");
+    private boolean undoes;
+
+    @Command(
+            name = "unfreeze",
+            description = {
+                "Lets a group take commands and fire timers again after backup --freeze.",
+                "That backup then lacks the later writes. Never unfreeze a group once the restored"
+                        + " one has started."
+            })
+    public static final class Unfreeze extends ClientCommand {
+        @Override
+        public Integer call() {
+            return PartitionResults.of(this, client().request(UNFREEZE).as("POST"))
+                    .print("", each -> "takes commands");
+        }
+    }
+
+    /**
+     * @param limit how long messages and outboxes may take to drain
+     */
+    GroupFreeze(BackupCommand command, Duration limit) {
+        this.command = command;
+        this.limit = limit;
+        Runtime.getRuntime().addShutdownHook(onInterrupt);
+    }
+
+    /** Pauses no client if the outboxes are already known to need an operator. */
+    void start() {
+        JsonNode outboxes = get("/v1/outboxes");
+        if (!outboxes.path("unanswered").isEmpty())
+            throw refusal("not all partitions serve", outboxes);
+        requireDrainable(outboxes);
+        if (!command.hasPartitions()) throw notOfEntities();
+        JsonNode group = get("/v1/partitions");
+        if (!group.path("entities").asBoolean()) throw notOfEntities();
+        synchronized (this) {
+            // An earlier backup may depend on the freeze.
+            undoes = !group.path("partitions").findValuesAsText("frozen").contains("true");
+            post("/v1/partitions/freeze");
+        }
+        command.console
+                .err()
+                .println("The group is frozen: it rejects commands, and its timers wait.");
+    }
+
+    private static CommandFailure notOfEntities() {
+        return new CommandFailure(
+                Exit.REJECTED,
+                "no backup: only a group of entities can be frozen, and change its number of"
+                        + " partitions");
+    }
+
+    /** The partitions answer at different moments, so only their snapshots give certainty. */
+    void awaitDrained() throws InterruptedException {
+        Deadline end = Deadline.in(limit);
+        Deadline report = Deadline.in(Duration.ofSeconds(1));
+        while (true) {
+            JsonNode outboxes = get("/v1/outboxes");
+            requireDrainable(outboxes);
+            long left = outboxes.findValues("events").stream().mapToLong(JsonNode::asLong).sum();
+            if (left == 0 && outboxes.path("unanswered").isEmpty()) return;
+            if (end.isOver()) {
+                throw refusal(
+                        "messages and outboxes have not drained within "
+                                + limit.toSeconds()
+                                + " s (--drain-timeout)",
+                        outboxes);
+            }
+            if (report.isOver()) {
+                command.console.err().printf("%,d messages and events are left%n", left);
+                report = Deadline.in(Duration.ofSeconds(1));
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private static void requireDrainable(JsonNode outboxes) {
+        for (JsonNode each : outboxes.path("outboxes")) {
+            if (each.path("deadLetters").asLong() > 0) {
+                throw refusal(
+                        "dead letters cannot move; run ringfence outbox retry or drop first",
+                        outboxes);
+            }
+            if (each.path("stopped").isTextual()) throw refusal("an outbox has stopped", outboxes);
+        }
+    }
+
+    private static CommandFailure refusal(String why, JsonNode outboxes) {
+        List<String> reasons = new ArrayList<>();
+        for (JsonNode each : outboxes.path("unanswered")) {
+            reasons.add(each.path("name").asText() + ": " + each.path("reason").asText());
+        }
+        reasons.addAll(OutboxCommands.problems(outboxes.path("outboxes")));
+        for (JsonNode each : outboxes.path("outboxes")) {
+            long events = each.path("events").asLong();
+            if (events > 0) reasons.add(OutboxCommands.title(each) + ": " + events + " waiting");
+        }
+        String shown = String.join("; ", reasons.subList(0, Math.min(reasons.size(), REASONS_MAX)));
+        return new CommandFailure(
+                Exit.REJECTED,
+                Table.plain("no backup: " + why + ": " + shown + ". See ringfence outbox list"));
+    }
+
+    private JsonNode get(String path) {
+        return command.sendForJson(command.client().request(path));
+    }
+
+    private void post(String path) {
+        command.sendForJson(command.client().request(path).as("POST"));
+    }
+
+    /** Completes the backup, unless an interrupt has ended the freeze. */
+    synchronized void keepFor(BackupSet set) throws IOException {
+        if (onInterrupt.getState() != Thread.State.NEW) {
+            throw new CommandFailure(Exit.REJECTED, "no backup: the command was interrupted");
+        }
+        set.writeManifest();
+        undoes = false;
+    }
+
+    private synchronized void undo() {
+        if (!undoes) return;
+        undoes = false;
+        try {
+            post(UNFREEZE);
+            command.console.err().println("The group takes commands again.");
+        } catch (CommandFailure e) {
+            command.console
+                    .err()
+                    .println(
+                            "The group may still be frozen, so run ringfence unfreeze: "
+                                    + Table.plain(e.getMessage()));
+        }
+    }
+
+    @Override
+    public void close() {
+        undo();
+        if (onInterrupt.getState() == Thread.State.NEW) {
+            Runtime.getRuntime().removeShutdownHook(onInterrupt);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.ringfence.app.command.local;
+
+import io.ringfence.api.internal.Partition;
+import io.ringfence.app.StoppedNode;
+import io.ringfence.app.command.Console;
+import io.ringfence.app.command.support.BackupSet;
+import io.ringfence.app.command.support.FrozenBackup;
+import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.store.EntityMerge;
+import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.ChunkedSnapshot;
+import io.ringfence.persistence.snapshot.BackupRecords;
+import io.ringfence.persistence.snapshot.SnapshotRecords;
+import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.log.LogPosition;
+import io.ringfence.protocol.partition.Handover;
+import io.ringfence.protocol.session.Sessions;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigInteger;
+import java.security.DigestInputStream;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Streams the entities and timers of one new partition from a frozen backup into a stopped node
+ * (ADR 0076). It needs none of the application's classes.
+ */
+final class Repartition implements AutoCloseable {
+    private static final int MEGABYTE = 1_000_000;
+
+    private final FrozenBackup backup;
+    private final Partition target;
+    private final String name;
+    private final Console.Progress progress;
+    private final Map<Integer, DigestInputStream> files = new TreeMap<>();
+    private PendingEffects timers = PendingEffects.NONE;
+    private long readBytes;
+
+    Repartition(FrozenBackup backup, Partition target, Console console) {
+        this.backup = backup;
+        this.target = target;
+        this.name = Partition.name(backup.set().group(), target.number());
+        long bytes = sources().mapToLong(p -> backup.headers().get(p).chunks().bytes()).sum();
+        this.progress = console.progress("MB read for " + name, bytes / MEGABYTE);
+    }
+
+    /** A key's former and new partitions are equal modulo each divisor of both counts. */
+    private IntStream sources() {
+        int former = backup.headers().size();
+        int common = BigInteger.valueOf(former).gcd(BigInteger.valueOf(target.count())).intValue();
+        return IntStream.range(0, former).filter(p -> p % common == target.number() % common);
+    }
+
+    private boolean owns(String id) {
+        return Partition.of(id, target.count()) == target.number();
+    }
+
+    void into(StoppedNode node) throws IOException {
+        LogPosition first = Handover.start(backup.positions(), System.currentTimeMillis());
+        try {
+            List<Iterator<byte[]>> states = new ArrayList<>();
+            for (int source : sources().toArray()) states.add(open(source));
+            PendingEffects effects =
+                    Handover.positions(
+                            timers, backup.written(), target.number(), target.count(), first.id());
+            node.restore(
+                    name,
+                    backup.headers().get(0),
+                    first,
+                    new SnapshotRecords(
+                            Sessions.NONE, effects, EntityMerge.records(states, this::owns)));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        // The new snapshot has a digest of its own, which would hide a wrong read.
+        for (var each : files.entrySet()) {
+            String digest = HexFormat.of().formatHex(each.getValue().getMessageDigest().digest());
+            if (!digest.equals(backup.set().digests().get(each.getKey()))) {
+                throw new IOException(
+                        backup.set().file(each.getKey()) + " has changed while it was read");
+            }
+        }
+    }
+
+    /** Takes this partition's timers from a file, and returns the records of its entities. */
+    private Iterator<byte[]> open(int source) throws IOException {
+        DataInputStream file = backup.set().open(source);
+        files.put(source, new DigestInputStream(file, BackupSet.sha256()));
+        ChunkedSnapshot chunks = BackupHeader.read(file).chunks();
+        SnapshotRecords records =
+                BackupRecords.read(new DataInputStream(files.get(source)), chunks, this::onRead);
+        for (ScheduledTimer timer : records.effects().timers()) {
+            if (owns(EntityIds.ownerOf(timer.key()))) timers = timers.with(timer);
+        }
+        return records.state();
+    }
+
+    private void onRead(long bytes) {
+        readBytes += bytes;
+        progress.at(readBytes / MEGABYTE);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (DigestInputStream each : files.values()) each.close();
+    }
+}

@@ -1,0 +1,324 @@
+package io.ringfence.app.command;
+
+import static io.ringfence.TestMember.TIMEOUT;
+import static io.ringfence.TestMember.done;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.Group;
+import io.ringfence.ReadModel;
+import io.ringfence.Registration;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.TestMember;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.RingfenceClient;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.entities.Shop;
+import io.ringfence.entities.Shop.Order;
+import io.ringfence.entities.Shop.Stock;
+import io.ringfence.entity.EntityClient;
+import io.ringfence.http.OperatorHttp;
+import io.ringfence.outbox.EntityOutbox;
+import io.ringfence.outbox.Published;
+import io.ringfence.protocol.EntryId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One host with PostgreSQL changes its number of partitions, with the operator's commands. */
+@Tag("ci")
+class RepartitionTest {
+    private static final int ORDERS = 24;
+
+    @TempDir Path root;
+
+    private final Terminal terminal = new Terminal();
+    private final String address = "127.0.0.1:" + TestPorts.free();
+    private final List<String> seeds = new ArrayList<>(List.of(address));
+    private final List<String> expected = new ArrayList<>();
+    private final Set<String> eventKeys = ConcurrentHashMap.newKeySet();
+    private volatile boolean failing;
+    private ReadModel model;
+    private ReplicaHost<?, ?> host;
+    private OperatorHttp http;
+    private int generation;
+    private int rounds;
+    private EntryId highest = EntryId.ZERO;
+
+    @BeforeEach
+    void startTheReadModel() throws InterruptedException {
+        model = new ReadModel(root.resolve("model"));
+    }
+
+    @AfterEach
+    void stopAll() {
+        stop();
+        model.close();
+    }
+
+    @Test
+    void entitiesTimersTokensAndTheReadModelContinue() throws Exception {
+        start(1);
+        order();
+        for (int partitions : new int[] {3, 2, 4}) {
+            EntryId token = token();
+            EntryId before = highest;
+            expireTheLastOrders();
+            change(partitions);
+
+            assertThat(order())
+                    .allMatch(
+                            at ->
+                                    at.index().isAfter(before.index())
+                                            && before.epoch().isBefore(at.epoch()));
+            assertThat(token()).isGreaterThan(token);
+            awaitReadModel();
+        }
+        assertThat(eventKeys).hasSameSizeAs(expected);
+    }
+
+    @Test
+    void aReadModelStopsIfItLacksEventsOfARetiredPartitionAndInALaterCopy() throws Exception {
+        start(2);
+        order();
+        online(Exit.OK, "backup", "--freeze", path("frozen"));
+        model.execute("UPDATE ringfence_outbox_position SET idx = 1 WHERE name = 'shop-1/orders'");
+        restore("frozen", 1);
+
+        awaitListed("the former partition shop-1 up to");
+        assertThat(online(Exit.REJECTED, "backup", "--freeze", path("copy")))
+                .contains("an outbox has stopped");
+        online(Exit.OK, "outbox", "accept", "orders");
+
+        online(Exit.OK, "backup", path("copy"));
+        assertThat(restoring(Exit.REJECTED, "copy", 2)).contains("backup --freeze");
+        assertThat(restoring(Exit.USAGE, "frozen", 65)).contains("from 1 to 64");
+        EntryId token = token();
+        restore("copy", 1);
+
+        awaitListed("before this group was restored");
+        assertThat(token()).isGreaterThan(token);
+    }
+
+    @Test
+    void onlyASavedBackupLeavesTheGroupFrozen() throws Exception {
+        start(2);
+        failing = true;
+        order();
+        awaitListed("the table is locked");
+        assertThat(online(Exit.REJECTED, "backup", "--freeze", "--drain-timeout", "0s", path("b")))
+                .contains(
+                        "have not drained",
+                        "outbox orders of shop-",
+                        "the table is locked",
+                        "takes commands again");
+        failing = false;
+
+        done(host.entities(Order.class).submit(new Order.Place("bad", "tea", -1), TIMEOUT));
+        awaitListed("1 dead letter");
+        assertThat(online(Exit.REJECTED, "backup", "--freeze", path("b")))
+                .contains("dead letters cannot move", "messages.parked")
+                .doesNotContain("frozen");
+        online(Exit.OK, "outbox", "drop", "messages.parked", "--all");
+
+        assertThat(online(Exit.OK, "backup", "--freeze", path("b"))).contains("stays frozen");
+        stop();
+        start(2);
+        assertThat(add(host.entities(Stock.class), 0))
+                .isInstanceOf(Outcome.Rejected.class)
+                .asString()
+                .contains("ringfence unfreeze");
+        assertThat(done(host.entities(Stock.class).state("a0", TIMEOUT))).isEqualTo(1);
+        await(() -> assertThat(online(Exit.OK, "partitions")).contains("the group is frozen"));
+
+        online(Exit.OK, "unfreeze");
+        order();
+        awaitReadModel();
+    }
+
+    @Test
+    void aServiceThatOutlivesTheNodesNeverReadsFromTheWrongPartition() throws Exception {
+        start(1);
+        order();
+        int port = TestPorts.free();
+        Config own =
+                ConfigFactory.parseMap(
+                        Map.of(
+                                "akka.remote.artery.canonical.port",
+                                port,
+                                "akka.cluster.seed-nodes",
+                                List.of("akka://ringfence@" + address)));
+        ActorSystem<Void> service =
+                ActorSystem.create(
+                        Behaviors.empty(),
+                        "ringfence",
+                        own.withFallback(TestSettings.service("service")));
+        try {
+            var stock = RingfenceClient.get(service).entities("shop", new Stock());
+            done(stock.submit(new Stock.Add("a0", 0), TIMEOUT));
+            seeds.add(0, "127.0.0.1:" + port);
+            change(2);
+
+            for (int n = 0; n < ORDERS; n++) {
+                String article = "a" + n;
+                List<Long> read = new ArrayList<>();
+                await(() -> read.add(done(stock.state(article, TIMEOUT))));
+                assertThat(read).containsExactly(1L);
+                assertThat(add(stock, n).orElseThrow()).isEqualTo(3);
+            }
+        } finally {
+            CoordinatedShutdown.get(service)
+                    .runAll(CoordinatedShutdown.unknownReason())
+                    .toCompletableFuture()
+                    .join();
+        }
+    }
+
+    /** Does not wait for the messages and events of the orders. Returns their entries. */
+    private List<EntryId> order() {
+        List<EntryId> entries = new ArrayList<>();
+        rounds++;
+        for (int n = 0; n < ORDERS; n++) {
+            var added = (Outcome.Done<Long>) add(host.entities(Stock.class), n);
+            assertThat(added.result()).isEqualTo(rounds + 1L);
+            done(host.entities(Order.class).submit(new Order.Place(id(n), "a" + n, 1), TIMEOUT));
+            expected.add(id(n) + " FILLED");
+            entries.add(added.at());
+        }
+        highest = Collections.max(entries);
+        return entries;
+    }
+
+    private static Outcome<Long> add(EntityClient<Long, Stock.Command, Long> stock, int article) {
+        return stock.submit(new Stock.Add("a" + article, 2), TIMEOUT).toCompletableFuture().join();
+    }
+
+    /** Has the characters that separate the parts of a timer's key. */
+    private String id(int order) {
+        return "ü/" + rounds + "#" + order;
+    }
+
+    /** The timers are due before, during and after the change. */
+    private void expireTheLastOrders() {
+        for (int n = 0; n < ORDERS; n++) {
+            done(host.entities(Order.class).submit(new Order.Expire(id(n), 200L * n), TIMEOUT));
+            expected.add(id(n) + " EXPIRED");
+        }
+    }
+
+    private EntryId token() {
+        CompletableFuture<EntryId> token = new CompletableFuture<>();
+        Registration task =
+                host.whileLeading("token", leadership -> token.complete(leadership.token()));
+        await(() -> assertThat(token).isDone());
+        task.close();
+        return token.join();
+    }
+
+    private void change(int partitions) throws IOException, InterruptedException {
+        String backup = "backup" + generation;
+        online(Exit.OK, "backup", "--freeze", path(backup));
+        Path file = root.resolve(backup).resolve("shop-0.backup");
+        byte[] saved = Files.readAllBytes(file);
+        restore(backup, partitions);
+        assertThat(file).hasBinaryContent(saved);
+    }
+
+    private void restore(String backup, int partitions) throws IOException, InterruptedException {
+        stop();
+        restoring(Exit.OK, backup, partitions);
+        generation++;
+        start(partitions);
+    }
+
+    private String restoring(int exit, String backup, int partitions) {
+        return run(
+                exit,
+                "restore",
+                path(backup),
+                "--partitions=" + partitions,
+                "--replica=r1",
+                "--voters=r1",
+                "--data-dir=" + path("data" + (generation + 1)));
+    }
+
+    private void start(int partitions) throws IOException, InterruptedException {
+        Group<?, ?, ?> group = Shop.group().withPartitions(partitions).withVoters("r1");
+        host =
+                ReplicaSetup.of(group, root.resolve("data" + generation))
+                        .withOutbox(
+                                group,
+                                EntityOutbox.jdbc(
+                                        "orders", Order.Moved.class, model.source(), this::insert))
+                        .withOverrides(TestSettings.PARTITIONS)
+                        .withNode("r1", address)
+                        .withSeeds(seeds.toArray(String[]::new))
+                        .start();
+        http = OperatorHttp.start(host, "127.0.0.1", 0);
+    }
+
+    private void insert(Connection sql, String order, Published<Order.Moved> next)
+            throws SQLException {
+        if (failing) throw new SQLException("the table is locked");
+        eventKeys.add(next.key());
+        try (PreparedStatement insert =
+                sql.prepareStatement("INSERT INTO events (event) VALUES (?)")) {
+            insert.setString(1, order + " " + next.event().to());
+            insert.executeUpdate();
+        }
+    }
+
+    private void stop() {
+        http.close();
+        host.close();
+    }
+
+    private void awaitReadModel() {
+        await(() -> assertThat(model.events()).containsExactlyInAnyOrderElementsOf(expected));
+    }
+
+    private void awaitListed(String text) {
+        await(() -> assertThat(online(Exit.OK, "outbox", "list")).contains(text));
+    }
+
+    private void await(Runnable assertion) {
+        TestMember.await(host.system(), assertion);
+    }
+
+    private String path(String name) {
+        return root.resolve(name).toString();
+    }
+
+    private String online(int exit, String... words) {
+        Stream<String> node = Stream.of("--url=http://127.0.0.1:" + http.port(), "--timeout=30s");
+        return run(exit, Stream.concat(Stream.of(words), node).toArray(String[]::new));
+    }
+
+    private String run(int exit, String... words) {
+        assertThat(terminal.run(Map.of(), words)).as(terminal::err).isEqualTo(exit);
+        return terminal.out() + terminal.err();
+    }
+}
