@@ -2,7 +2,6 @@ package io.ringfence.api.internal;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
@@ -11,10 +10,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientActor;
-import io.ringfence.api.internal.client.ClientRequest;
+import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.machines.Registry;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +40,7 @@ final class HostingMember implements AutoCloseable {
 
     private final ActorTestKit kit;
     private final TestProbe<ClientWire.ToNode> asked;
-    private final ActorRef<ClientActor.Command> service;
+    private final Requester<?, ?> service;
 
     private HostingMember(Config config) {
         this.kit = ActorTestKit.create(config);
@@ -61,8 +61,9 @@ final class HostingMember implements AutoCloseable {
                                 }),
                         "ringfence-" + GROUP,
                         Props.empty());
-        Config settings = kit.system().settings().config().getConfig("ringfence.client");
-        this.service = kit.spawn(ClientActor.create(GROUP, settings, WaitingBytes::ofGroup));
+        this.service =
+                ClientActor.start(
+                        kit.system(), "service", GROUP, Registry.codec(), 0, WaitingBytes::ofGroup);
     }
 
     static HostingMember start() {
@@ -90,11 +91,7 @@ final class HostingMember implements AutoCloseable {
     }
 
     CompletableFuture<Outcome<Payload>> ask(Operation operation) {
-        CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
-        service.tell(
-                new ClientActor.Send(
-                        new ClientRequest(operation, Duration.ofDays(1), outcome::complete)));
-        return outcome;
+        return service.send(operation, Duration.ofDays(1)).toCompletableFuture();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ringfence.api.internal.client;
 
 import io.ringfence.api.internal.DaemonThreads;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -25,6 +26,7 @@ final class CallbackQueue implements Executor {
                     new SynchronousQueue<>(),
                     new DaemonThreads("ringfence-callbacks"));
 
+    private static final ThreadLocal<CallbackQueue> CURRENT = new ThreadLocal<>();
     private static final String CALL = "a callback on an outcome";
 
     /** A callback that waits for this long loses its place in the order. */
@@ -41,6 +43,7 @@ final class CallbackQueue implements Executor {
     private final CallMonitor.Timer timer;
     private final CallMonitor.Observer log;
     private volatile Worker worker;
+    private volatile boolean gathering;
 
     /**
      * Callbacks get the context class loader of the current thread.
@@ -56,7 +59,23 @@ final class CallbackQueue implements Executor {
     @Override
     public void execute(Runnable completion) {
         completions.add(completion);
-        worker.wake();
+        if (!gathering) worker.wake();
+    }
+
+    /** Wakes a thread only after the task has added its completions. For one thread at a time. */
+    void gather(Runnable task) {
+        gathering = true;
+        try {
+            task.run();
+        } finally {
+            gathering = false;
+            worker.wake();
+        }
+    }
+
+    /** The queue whose callback this thread runs. */
+    static Optional<CallbackQueue> current() {
+        return Optional.ofNullable(CURRENT.get());
     }
 
     /** Completes stages until it is replaced. It uses a thread only while stages are queued. */
@@ -89,6 +108,7 @@ final class CallbackQueue implements Executor {
         public void run() {
             ClassLoader before = Thread.currentThread().getContextClassLoader();
             Thread.currentThread().setContextClassLoader(classLoader);
+            CURRENT.set(CallbackQueue.this);
             try {
                 while (!replaced) {
                     Runnable next = completions.poll();
@@ -98,6 +118,7 @@ final class CallbackQueue implements Executor {
                 monitor.interval(WAITING_MILLIS);
             } finally {
                 Thread.currentThread().setContextClassLoader(before);
+                CURRENT.remove();
                 running.set(false);
                 worker.wake();
             }

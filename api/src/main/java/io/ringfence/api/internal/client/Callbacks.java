@@ -37,6 +37,11 @@ public final class Callbacks {
         outcomes.execute(() -> stage.complete(outcome));
     }
 
+    /** Wakes a thread once for all the stages that the task completes. For one actor only. */
+    void together(Runnable task) {
+        outcomes.gather(task);
+    }
+
     /** Runs the task after the callbacks of the outcomes that came so far, unless those block. */
     public void afterOutcomes(Runnable task) {
         outcomes.execute(task);

@@ -44,7 +44,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     public sealed interface Command {}
 
-    public record Send(ClientRequest request) implements Command {}
+    /** There are new requests. */
+    private record Arrived() implements Command {}
 
     /** A message from a node's gateway. */
     private record GatewayMessage(ClientWire.ToService message) implements Command {}
@@ -54,9 +55,6 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             String address, String reason, Optional<ClientWire.ToService> response)
             implements Command {}
 
-    /** Requests that arrived before this message are sent together. */
-    private record Dispatch() implements Command {}
-
     private record GatewayTerminated(ActorRef<?> gateway) implements Command {}
 
     private record Forget(ActorRef<?> gateway) implements Command {}
@@ -64,6 +62,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private record Tick() implements Command {}
 
     private final String group;
+    private final NewRequests fresh;
+    private final Callbacks callbacks;
     private final HostingNodes nodes;
     private final DeathWatch gateways;
     private final Backlogs backlogs;
@@ -81,22 +81,15 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private final TimerScheduler<Command> timers;
     private boolean idle;
     private boolean activeSinceTick;
-    private boolean dispatchScheduled;
+
     private boolean activeSinceConnect;
     private long lastConnectMillis;
 
     /**
-     * @param settings the section {@code ringfence.client}
+     * Starts the actor under that name, and returns a requester that sends to it.
+     *
      * @param waitingBytesMax the current limit for the requests that wait
      */
-    public static Behavior<Command> create(
-            String group, Config settings, LongSupplier waitingBytesMax) {
-        return Actors.withTimers(
-                (context, timers) ->
-                        new ClientActor(context, timers, group, settings, waitingBytesMax));
-    }
-
-    /** Starts the actor under that name, and returns a requester that sends to it. */
     public static <C, R> Requester<C, R> start(
             ActorSystem<?> system,
             String name,
@@ -104,21 +97,29 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             Codec<C, R> codec,
             int bytesMax,
             LongSupplier waitingBytesMax) {
-        Config settings = system.settings().config().getConfig("ringfence.client");
-        ActorRef<Command> actor =
-                system.systemActorOf(create(group, settings, waitingBytesMax), name, Props.empty());
         Callbacks callbacks = new Callbacks(group, system.executionContext());
-        return new Requester<>(
-                callbacks, codec, bytesMax, system, one -> actor.tell(new Send(one)));
+        NewRequests fresh = new NewRequests();
+        Behavior<Command> behavior =
+                Actors.withTimers(
+                        (context, timers) ->
+                                new ClientActor(
+                                        context, timers, group, fresh, callbacks, waitingBytesMax));
+        ActorRef<Command> actor = system.systemActorOf(behavior, name, Props.empty());
+        Runnable wake = () -> actor.tell(new Arrived());
+        return new Requester<>(callbacks, codec, bytesMax, system, one -> fresh.add(one, wake));
     }
 
     private ClientActor(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             String group,
-            Config settings,
+            NewRequests fresh,
+            Callbacks callbacks,
             LongSupplier waitingBytesMax) {
         super(context);
+        Config settings = context.getSystem().settings().config().getConfig("ringfence.client");
+        this.fresh = fresh;
+        this.callbacks = callbacks;
         this.waitingBytesMax = waitingBytesMax;
         context.setLoggerName(ClientActor.class);
         this.group = group;
@@ -139,8 +140,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Send.class, this::onSend)
-                .onMessage(Dispatch.class, m -> dispatch())
+                .onMessage(Arrived.class, m -> onArrived())
                 .onMessage(GatewayMessage.class, this::onGatewayMessage)
                 .onMessage(LivenessResult.class, this::onLivenessResult)
                 .onMessage(Tick.class, m -> onTick())
@@ -150,20 +150,25 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                 .build();
     }
 
-    private Behavior<Command> onSend(Send m) {
-        long bytesMax = waitingBytesMax.getAsLong();
-        if (!pendingRequests.admits(m.request(), requestsMax, bytesMax, tick)) return this;
-        pendingRequests.add(m.request(), nowMillis());
-        activeSinceConnect = true;
-        activeSinceTick = true;
+    private Behavior<Command> onArrived() {
         if (idle) return onTick();
-        if (!dispatchScheduled) getContext().getSelf().tell(new Dispatch());
-        dispatchScheduled = true;
-        return this;
+        takeNewRequests();
+        return dispatch();
+    }
+
+    private void takeNewRequests() {
+        long bytesMax = waitingBytesMax.getAsLong();
+        long nowMillis = nowMillis();
+        for (ClientRequest request : fresh.take()) {
+            if (!pendingRequests.admits(request, requestsMax, bytesMax, tick)) continue;
+            pendingRequests.add(request, nowMillis);
+            activeSinceConnect = true;
+            activeSinceTick = true;
+        }
     }
 
     private Behavior<Command> dispatch() {
-        dispatchScheduled = false;
+
         if (gateway.isEmpty()) return this;
         if (backlogs.isFull(gateway.get())) {
             pendingRequests.holdBack();
@@ -193,7 +198,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         if (m.message() instanceof ClientWire.Response response) {
             onResponse(response);
         } else if (m.message() instanceof ClientWire.ResponseBatch all) {
-            all.responses().forEach(this::onResponse);
+            callbacks.together(() -> all.responses().forEach(this::onResponse));
         } else if (m.message() instanceof ClientWire.Connected connected) {
             nodes.markConnected(connected.gateway());
             onConnected(connected);
@@ -266,6 +271,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private Behavior<Command> onTick() {
         pendingRequests.expire(nowMillis());
+        // Slow callbacks hold their requests back until now at the most.
+        takeNewRequests();
         boolean rests = !activeSinceTick && pendingRequests.size() == 0;
         if (rests != idle) timers.startTimerWithFixedDelay(new Tick(), rests ? IDLE_TICK : tick);
         idle = rests;
@@ -317,6 +324,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private Behavior<Command> onPostStop() {
+        takeNewRequests();
         pendingRequests.giveUp("this node stops");
         return this;
     }

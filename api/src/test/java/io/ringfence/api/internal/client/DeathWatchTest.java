@@ -24,6 +24,7 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.machines.Registry;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
@@ -185,15 +186,10 @@ class DeathWatchTest {
     void aServiceUsesANodeThatJoinsAgain() {
         ActorSystem<Void> restarted = joiningAgain();
         restarted.systemActorOf(slowGroup(), "ringfence-g", Props.empty());
-        Config settings = here.settings().config().getConfig("ringfence.client");
-        CompletableFuture<Outcome<Payload>> outcome = new CompletableFuture<>();
-        ClientRequest write =
-                new ClientRequest(new Operation.Command(Payload.EMPTY), TIMEOUT, outcome::complete);
-        here.systemActorOf(
-                        ClientActor.create("g", settings, WaitingBytes::ofGroup),
-                        "service",
-                        Props.empty())
-                .tell(new ClientActor.Send(write));
+        CompletableFuture<Outcome<Payload>> outcome =
+                ClientActor.start(here, "service", "g", Registry.codec(), 0, WaitingBytes::ofGroup)
+                        .send(new Operation.Command(Payload.EMPTY), TIMEOUT)
+                        .toCompletableFuture();
         assertThat(outcome.join()).isEqualTo(DONE);
     }
 
