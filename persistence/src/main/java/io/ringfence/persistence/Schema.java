@@ -127,7 +127,25 @@ public final class Schema {
             }
             checkColumns(statement, database);
             checkLogged(statement, database);
+            tuneJournal(statement);
         }
+    }
+
+    /**
+     * Makes cleaning up cheap and even (ADR 0012). It needs no new version, which earlier releases
+     * would reject. A table with options, or with another owner, is its administrator's.
+     */
+    private static void tuneJournal(Statement statement) throws SQLException {
+        try (ResultSet untuned =
+                statement.executeQuery(
+                        "SELECT 1 FROM pg_class WHERE oid = 'event_journal'::regclass AND"
+                                + " reloptions IS NULL AND pg_has_role(relowner, 'USAGE')")) {
+            if (!untuned.next()) return;
+        }
+        statement.execute(
+                "ALTER TABLE event_journal SET (toast_tuple_target = 8160,"
+                    + " autovacuum_vacuum_scale_factor = 0.02, autovacuum_analyze_scale_factor ="
+                    + " 5)");
     }
 
     /** PostgreSQL empties an unlogged table after a crash. */

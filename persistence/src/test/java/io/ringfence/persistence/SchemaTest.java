@@ -57,6 +57,20 @@ class SchemaTest {
     }
 
     @Test
+    void anExistingJournalIsTunedUnlessItsAdministratorHasDoneThat() throws Exception {
+        String options = "SELECT unnest(reloptions) FROM pg_class WHERE relname = 'event_journal'";
+        Database database = SERVER.fresh();
+        SharedServer.run(database, Schema.script(1).toArray(String[]::new));
+        SharedServer.run(database, "ALTER TABLE event_journal SET (fillfactor = 90)");
+        Schema.prepare(database);
+        assertThat(SharedServer.rows(database, options)).containsExactly("fillfactor=90");
+
+        SharedServer.run(database, "ALTER TABLE event_journal RESET (fillfactor)");
+        Schema.prepare(database);
+        assertThat(SharedServer.rows(database, options)).contains("toast_tuple_target=8160");
+    }
+
+    @Test
     void preparingAgainChangesNothing() throws Exception {
         Database database = SERVER.fresh();
         Schema.prepare(database);

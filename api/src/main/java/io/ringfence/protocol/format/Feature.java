@@ -21,7 +21,10 @@ public enum Feature {
     /** The digest of entries is a CRC, because SHA-256 takes a twentieth of a write's time. */
     CHECKSUMS(3),
     /** The log has the shape of the types (ADR 0072), and Kotlin's replies change their JSON. */
-    SHAPES(4);
+    SHAPES(4),
+
+    /** The journal compresses large appends (ADR 0012). */
+    COMPRESSION(4);
 
     /** The newest data format that this build knows. */
     public static final int HIGHEST_FORMAT = values()[values().length - 1].format;

@@ -186,7 +186,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     @Override
     public EventAdapter<Event, ?> eventAdapter() {
-        return shared.entityFiles().isPresent() ? new Compression() : super.eventAdapter();
+        return new Compression(() -> written.log().format());
     }
 
     @Override

@@ -33,11 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Carries out the snapshot actions that the rules decide on. */
 final class Snapshots {
-    /** For each group of the node, up to {@link #STAGGER_MILLIS_MAX}. */
-    private static final long STAGGER_MILLIS = 600;
-
-    private static final long STAGGER_MILLIS_MAX = 15_000;
-
+    private final SnapshotStagger stagger;
     private final ActorContext<ReplicaMessage> context;
     private final ActorSystem<?> system;
     private final StateMachine<?, ?, ?> machine;
@@ -65,18 +61,17 @@ final class Snapshots {
         this.shared = shared;
         this.chunks = chunks;
         this.applier = applier;
+        this.stagger = new SnapshotStagger(shared.clock().nowMillis());
     }
 
-    /**
-     * All replicas take a snapshot at the same entry. If they also wrote it at the same moment, no
-     * quorum would be at full speed, so each waits for a random time. Groups with an even load also
-     * reach their snapshots together, so that time grows with their number.
-     */
+    /** Holds the next snapshot back for a random time. */
     void stagger() {
         applier.taker().hold();
-        long spanMillis = Math.min(STAGGER_MILLIS * shared.budget().groups(), STAGGER_MILLIS_MAX);
         Duration pause =
-                Duration.ofMillis(Math.floorMod(shared.clock().tick().chance(), spanMillis));
+                stagger.next(
+                        shared.clock().nowMillis(),
+                        shared.budget().groups(),
+                        shared.clock().tick().chance());
         context.scheduleOnce(pause, context.getSelf(), new ReplicaMessage.SnapshotDue());
     }
 

@@ -3,25 +3,35 @@ package io.ringfence.persistence.journal;
 import akka.persistence.typed.EventAdapter;
 import akka.persistence.typed.EventSeq;
 import io.ringfence.persistence.codec.CompressedEntries;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.replica.Event;
 import java.nio.ByteOrder;
+import java.util.function.IntSupplier;
 
 /**
- * Chooses the events that the journal stores compressed. Only groups of entities use it, because
- * earlier releases can read neither those groups nor such rows (ADR 0075).
+ * Chooses the events that the journal stores compressed. Earlier releases cannot read such rows, so
+ * they wait for their data format (ADR 0012).
  */
 public final class Compression extends EventAdapter<Event, Object> {
-    /** PostgreSQL stores a smaller append within its row anyway. */
+    /** A smaller append has few repetitions. */
     private static final int BYTES_MIN = 2 << 10;
 
     /** The library does not run on other processors. */
     private static final boolean SUPPORTED =
             ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN);
 
+    private final IntSupplier format;
+
+    /** Takes the active data format of the replica's log. */
+    public Compression(IntSupplier format) {
+        this.format = format;
+    }
+
     @Override
     public Object toJournal(Event event) {
-        return event instanceof Event.EntriesAppended append && SUPPORTED && isLarge(append)
+        if (!SUPPORTED || !Feature.COMPRESSION.isActive(format.getAsInt())) return event;
+        return event instanceof Event.EntriesAppended append && isLarge(append)
                 ? new CompressedEntries(append)
                 : event;
     }

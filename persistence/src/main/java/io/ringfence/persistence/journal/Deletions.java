@@ -21,6 +21,7 @@ import akka.persistence.SaveSnapshotSuccess;
 import akka.persistence.SnapshotSelectionCriteria;
 import io.ringfence.protocol.replica.Checkpoint;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,12 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
-
-    /** The pause after a deletion, as a multiple of its duration, so that writes have priority. */
-    private static final int PAUSE_FACTOR = 4;
-
-    /** A deletion keeps a CPU of the database busy, for about 5 ms for each MiB. */
-    private static final long STEP_BYTES = 2 << 20;
 
     /** The persistent actor's ids. {@code step} is the maximum number of events per deletion. */
     public record Target(
@@ -64,12 +59,13 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private Command newest = new Stored(0, 0);
     private long startedUpTo;
     private boolean busy;
+    private volatile DeletionPace pace = DeletionPace.first(nowMillis());
 
     /** All events up to this number are deleted; 0 if unknown. Has one writer at a time. */
     private volatile long erased;
 
-    /** Whether the next command is waiting, because rows arrive faster than they are deleted. */
-    private volatile boolean behind;
+    /** Whether the next command is waiting. */
+    private volatile boolean superseded;
 
     private Deletions(ActorContext<Command> context, Target target) {
         super(context);
@@ -91,7 +87,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
     private Behavior<Command> onCommand(Command command) {
         if (command.number() <= newest.number()) return this;
         newest = command;
-        behind = busy;
+        superseded = busy;
         if (!busy) start(command);
         return this;
     }
@@ -104,19 +100,23 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
 
     private void start(Command command) {
         busy = true;
-        behind = false;
+        superseded = false;
         startedUpTo = command.number();
+        pace = pace.next(nowMillis());
         newest = new Stored(startedUpTo, 0);
         Props eraser = Props.create(Eraser.class, () -> new Eraser(command));
         Adapter.watch(getContext(), Adapter.actorOf(getContext(), eraser));
     }
 
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
     private record Resume() {}
 
     /**
-     * Stores the checkpoint, deletes the events that it covers and older snapshots, and stops. It
-     * is a classic actor, because a typed one can only delete by count. It persists no events. All
-     * replicas delete at the same time, so it throttles itself.
+     * Stores the checkpoint, deletes older snapshots and the events that it covers, and stops. It
+     * is a classic actor, because a typed one can only delete by count. It persists no events.
      *
      * <p>An inner class, because Akka asks for the ids during construction.
      */
@@ -127,7 +127,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         /** All events up to this number are deleted. */
         private long deletedUpTo = erased;
 
-        private long requestedNanos;
+        private long dueMillis;
 
         Eraser(Command command) {
             this.command = command;
@@ -172,36 +172,46 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
         @Override
         public AbstractActor.Receive createReceive() {
             return receiveBuilder()
-                    .match(SaveSnapshotSuccess.class, saved -> deleteNext())
+                    .match(SaveSnapshotSuccess.class, saved -> deleteOlderStates())
                     .match(SaveSnapshotFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteMessagesSuccess.class, this::onDeleted)
                     .match(Resume.class, resume -> deleteNext())
                     .match(DeleteMessagesFailure.class, failed -> giveUp(failed.cause()))
                     .match(DeleteSnapshotsFailure.class, failed -> giveUp(failed.cause()))
-                    .match(DeleteSnapshotsSuccess.class, done -> getContext().stop(getSelf()))
+                    .match(DeleteSnapshotsSuccess.class, done -> deleteNext())
                     .build();
         }
 
         private void onRecovered() {
             if (command instanceof Store store) saveSnapshot(store.checkpoint());
-            else deleteNext();
+            else deleteOlderStates();
         }
 
-        private void onDeleted(DeleteMessagesSuccess deleted) {
-            deletedUpTo = deleted.toSequenceNr();
-            erased = deletedUpTo;
-            Duration took = Duration.ofNanos(System.nanoTime() - requestedNanos);
-            timers().startSingleTimer(
-                            Resume.class,
-                            new Resume(),
-                            took.multipliedBy(behind ? 0 : PAUSE_FACTOR));
+        private void deleteOlderStates() {
+            deleteSnapshots(SnapshotSelectionCriteria.create(upTo - 1, Long.MAX_VALUE));
         }
 
         private void deleteNext() {
-            requestedNanos = System.nanoTime();
-            long step = Math.min(target.step(), 1 + STEP_BYTES / Math.max(1, command.eventBytes()));
-            if (deletedUpTo < upTo) deleteMessages(Math.min(upTo, deletedUpTo + step));
-            else deleteSnapshots(SnapshotSelectionCriteria.create(upTo - 1, Long.MAX_VALUE));
+            long bytes = Math.max(1, command.eventBytes());
+            long left = Math.max(1, upTo - deletedUpTo);
+            long step =
+                    Math.min(left, Math.min(target.step(), 1 + DeletionPace.STEP_BYTES / bytes));
+            long now = nowMillis();
+            dueMillis = now + pace.stepMillis(now, step * bytes, left * bytes);
+            deleteMessages(Math.min(upTo, deletedUpTo + step));
+        }
+
+        /** A successor takes over the rows that are left, unless this one has to catch up first. */
+        private void onDeleted(DeleteMessagesSuccess deleted) {
+            deletedUpTo = deleted.toSequenceNr();
+            erased = deletedUpTo;
+            long pauseMillis = dueMillis - nowMillis();
+            if (deletedUpTo >= upTo || (superseded && pauseMillis > 0))
+                getContext().stop(getSelf());
+            else if (pauseMillis <= 0) deleteNext();
+            else
+                timers().startSingleTimer(
+                                Resume.class, new Resume(), Duration.ofMillis(pauseMillis));
         }
 
         /** The deletion after the next snapshot removes the remaining rows. */
