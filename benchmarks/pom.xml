@@ -17,6 +17,7 @@
     <modules>
         <module>harness</module>
         <module>ringfence</module>
+        <module>sharding</module>
         <module>zookeeper</module>
         <module>jraft</module>
     </modules>

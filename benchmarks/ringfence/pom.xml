@@ -24,6 +24,11 @@
         </dependency>
         <dependency>
             <groupId>io.ringfence</groupId>
+            <artifactId>ringfence-http</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.ringfence</groupId>
             <artifactId>ringfence-client</artifactId>
             <scope>provided</scope>
         </dependency>

@@ -32,6 +32,7 @@ final class Plan {
         WRITES,
         READS,
         IDLE,
+        PAUSES,
         COMMANDS,
         SIZES,
         WRK,
@@ -58,7 +59,8 @@ final class Plan {
             description =
                     "Of ringfence, ringfence-http, ringfence-client, ringfence-client-tls,"
                             + " ringfence-events, ringfence-sessions, ringfence-entities,"
-                            + " ringfence-delayed, zookeeper, jraft (default: ${DEFAULT-VALUE}).")
+                            + " ringfence-partitions, ringfence-delayed, sharding, zookeeper, jraft"
+                            + " (default: ${DEFAULT-VALUE}).")
     private List<String> systems;
 
     @Option(
@@ -72,8 +74,9 @@ final class Plan {
                         + " default: all of these. Also sizes (writes, heap, backup and restart"
                         + " with --keys and --value-bytes), wrk (writes of ringfence-client and of"
                         + " wrk at the same node), delays (writes of ringfence-delayed with longer"
-                        + " round trips between the nodes), and failover (the first write after"
-                        + " kill -9 of the leader, and the number of elections).")
+                        + " round trips between the nodes), pauses (the time without writes after"
+                        + " kill -9 of each node, for sharding and entities), and failover (the"
+                        + " first write after kill -9 of the leader, and the number of elections).")
     private List<String> figures;
 
     @Option(
@@ -297,7 +300,7 @@ final class Plan {
         int load = warmUpSeconds + periods.size() * each;
         int duration = kind == Kind.IDLE ? IDLE_SECONDS : START_SECONDS + load;
         duration += size / FILLED_PER_SECOND;
-        if (kind == Kind.SIZES) duration += OPERATE_SECONDS;
+        if (kind == Kind.SIZES || kind == Kind.PAUSES) duration += OPERATE_SECONDS;
         return turn(column, Measurement.class, task.words(), duration);
     }
 
@@ -341,7 +344,7 @@ final class Plan {
                                 refusal(
                                         "--figures",
                                         "of writes, reads, idle, commands, sizes, wrk, delays,"
-                                                + " failover"));
+                                                + " pauses, failover"));
     }
 
     private static void require(boolean holds, String option, String wanted) {

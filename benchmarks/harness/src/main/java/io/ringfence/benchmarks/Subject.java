@@ -13,7 +13,9 @@ enum Subject {
     RINGFENCE_EVENTS("ringfence", "RingfenceEventsPeer"),
     RINGFENCE_SESSIONS("ringfence", "RingfenceSessionsPeer"),
     RINGFENCE_ENTITIES("ringfence", "RingfenceEntitiesPeer"),
+    RINGFENCE_PARTITIONS("ringfence", "RingfencePartitionsPeer"),
     RINGFENCE_DELAYED("ringfence", "RingfenceDelayedPeer"),
+    SHARDING("sharding", "ShardingPeer"),
     ZOOKEEPER("zookeeper", "ZookeeperPeer"),
     JRAFT("jraft", "JraftPeer", "java.lang", "java.util");
 

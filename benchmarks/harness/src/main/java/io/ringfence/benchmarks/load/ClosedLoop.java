@@ -36,6 +36,7 @@ public final class ClosedLoop {
 
     private final Supplier<CompletableFuture<?>> request;
     private final Recorder latencies = new Recorder(LATENCY_MAX, DIGITS);
+    private final LongAdder completed = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final CountDownLatch ended;
@@ -71,6 +72,11 @@ public final class ClosedLoop {
                 failed.sum());
     }
 
+    /** The successful requests of all periods. */
+    long completed() {
+        return completed.sum();
+    }
+
     /** Stops starting requests. */
     void finish() {
         stopping = true;
@@ -104,14 +110,19 @@ public final class ClosedLoop {
                 asked.whenComplete((answer, thrown) -> follow(sent, thrown));
                 return;
             }
-            latencies.recordValue(System.nanoTime() - sent);
+            succeeded(sent);
         }
         ended.countDown();
     }
 
+    private void succeeded(long sent) {
+        latencies.recordValue(Math.min(System.nanoTime() - sent, LATENCY_MAX));
+        completed.increment();
+    }
+
     private void follow(long sent, Throwable thrown) {
         if (thrown == null) {
-            latencies.recordValue(Math.min(System.nanoTime() - sent, LATENCY_MAX));
+            succeeded(sent);
             next();
             return;
         }

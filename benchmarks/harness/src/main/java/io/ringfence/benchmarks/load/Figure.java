@@ -13,5 +13,7 @@ public enum Figure {
     /** Writes by a client and by {@code wrk}, alternating on the same server. */
     WRK,
     /** Writes with added latency between the servers. */
-    DELAYS
+    DELAYS,
+    /** The time without writes after each server is killed. */
+    PAUSES
 }

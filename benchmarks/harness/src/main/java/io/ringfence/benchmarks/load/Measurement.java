@@ -3,6 +3,7 @@ package io.ringfence.benchmarks.load;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,7 @@ public final class Measurement {
     public static final int SETTLE_SECONDS = 1;
 
     private static final int FILL_OUTSTANDING = 512;
+    private static final int EVENNESS_FROM_SECONDS = 60;
     private static final int BETWEEN_RESTARTS_SECONDS = 5;
     private static final int QUIET_SECONDS_MAX = 20;
     private static final int START_SECONDS = 90;
@@ -133,6 +135,10 @@ public final class Measurement {
             Supplier<CompletableFuture<?>> request =
                     reads ? () -> client.get(anyKey()) : () -> client.put(anyKey(), values.next());
             new WarmUp(servers, request, task).run();
+            if (task.figure() == Figure.PAUSES) {
+                new Pauses(servers, number -> client.put(key(number), values.next())).run();
+                return;
+            }
             for (int outstanding : task.outstanding()) {
                 if (task.interleaved()) awaitTurn();
                 String what = task.about(outstanding);
@@ -199,7 +205,8 @@ public final class Measurement {
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
         Duration before = servers.processorTime();
         loop.reset();
-        TimeUnit.SECONDS.sleep(task.seconds());
+        if (task.seconds() < EVENNESS_FROM_SECONDS) TimeUnit.SECONDS.sleep(task.seconds());
+        else result(what + "the slowest 2 s : the median", evenness(loop));
         ClosedLoop.Measured measured = loop.measured();
         Duration used = servers.processorTime().minus(before);
         loop.stop();
@@ -215,6 +222,20 @@ public final class Measurement {
         if (measured.failed() == 0) return;
         say("a request failed: " + loop.failure());
         result(what + "failed", measured.failed());
+    }
+
+    /** Lets the period pass, and compares its intervals of two seconds. */
+    private double evenness(ClosedLoop loop) throws InterruptedException {
+        long[] rates = new long[task.seconds() / 2];
+        for (int i = 0; i < rates.length; i++) {
+            long begun = System.nanoTime();
+            long before = loop.completed();
+            TimeUnit.SECONDS.sleep(2);
+            rates[i] = Math.round((loop.completed() - before) / secondsSince(begun));
+        }
+        say("a second, in each 2 s: " + Arrays.toString(rates));
+        Arrays.sort(rates);
+        return (double) rates[0] / rates[rates.length / 2];
     }
 
     /** Returns a client once a write has succeeded, which proves that a leader is elected. */

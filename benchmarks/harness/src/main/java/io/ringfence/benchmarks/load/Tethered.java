@@ -14,6 +14,19 @@ import java.util.concurrent.Semaphore;
  * from the parent process, so killing the parent leaves no orphans.
  */
 public final class Tethered {
+    /** The heap and the compiler options of {@code ./ringfence node}. */
+    public static final List<String> NODE_OPTIONS =
+            List.of(
+                    "-Xmx4g",
+                    "-XX:Tier4InvocationThreshold=1500",
+                    "-XX:Tier4MinInvocationThreshold=300",
+                    "-XX:Tier4CompileThreshold=4500",
+                    "-XX:FreqInlineSize=150",
+                    "-XX:InlineSmallCode=1000",
+                    "-XX:MaxInlineLevel=9",
+                    "-XX:MaxTenuringThreshold=0",
+                    "-XX:MinHeapFreeRatio=60");
+
     private static final Semaphore LINES = new Semaphore(0);
 
     private Tethered() {}

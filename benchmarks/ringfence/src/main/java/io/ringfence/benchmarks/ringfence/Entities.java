@@ -13,10 +13,11 @@ import java.util.function.Predicate;
 /**
  * Five million entities on three nodes with heaps of 256 MiB: their writes, the rebuild of a wiped
  * follower, and restarts and failovers beside those of 10,000 entities. The arguments select among
- * {@code steady}, {@code full}, {@code wipe} and {@code kills}.
+ * {@code steady}, {@code full}, {@code wipe}, {@code kills} and {@code split}, which changes to
+ * four partitions.
  */
 public final class Entities {
-    private static final List<String> PARTS = List.of("steady", "full", "wipe", "kills");
+    private static final List<String> PARTS = List.of("steady", "full", "wipe", "kills", "split");
     private static final int NODES = 3;
     private static final int HEAP_MEBIBYTES = 256;
 
@@ -81,7 +82,8 @@ public final class Entities {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         List<String> parts = arguments.length == 0 ? PARTS : List.of(arguments);
         if (!PARTS.containsAll(parts)) {
-            System.err.println("usage: benchmarks/run entities [steady] [full] [wipe] [kills]");
+            System.err.println(
+                    "usage: benchmarks/run entities [steady] [full] [wipe] [kills] [split]");
             System.exit(2);
         }
         try (PartitionsCluster large = newCluster()) {
@@ -90,6 +92,7 @@ public final class Entities {
             if (parts.contains("wipe")) many.wipe();
             if (parts.contains("kills")) compareKills(many);
             if (parts.contains("steady")) many.load("a steady rate", 1_000, Duration.ofMinutes(10));
+            if (parts.contains("split")) many.split(4);
         }
     }
 
@@ -150,6 +153,38 @@ public final class Entities {
         print(
                 "a wiped follower votes again after %.0f s, under %s",
                 seconds, Writes.of(cluster.ask(leader, "stop")).in(seconds));
+    }
+
+    /** Clients cannot write from the start of the backup until the new nodes are ready. */
+    private void split(int partitions) throws IOException, InterruptedException {
+        String before = checksum();
+        String backup = cluster.path("backup");
+        String url = cluster.ask(0, "url").get(0);
+        long startNanos = System.nanoTime();
+        cluster.command("backup", "--freeze", backup, "--url", url);
+        print("  saved after %.0f s", secondsSince(startNanos));
+        for (int node = 0; node < NODES; node++) cluster.wipe(node);
+        print("  stopped after %.0f s", secondsSince(startNanos));
+        for (int node = 0; node < NODES; node++) {
+            cluster.command(
+                    "restore",
+                    backup,
+                    "--partitions=" + partitions,
+                    "--voters=r0,r1,r2",
+                    "--replica=r" + node,
+                    "--data-dir=" + cluster.path("r" + node));
+            print("  r%d restored after %.0f s", node, secondsSince(startNanos));
+        }
+        cluster.startAll(partitions);
+        print("%d partitions are ready after %.0f s", partitions, secondsSince(startNanos));
+        if (!checksum().equals(before)) throw new IOException("the entities have changed");
+        print("all %,d entities are unchanged", keys);
+        load("a steady rate", 1_000, Duration.ofMinutes(1));
+    }
+
+    private String checksum() throws IOException, InterruptedException {
+        print("  reading all entities");
+        return cluster.ask(leader(), "checksum " + keys).get(0);
     }
 
     private static void compareKills(Entities many) throws IOException, InterruptedException {

@@ -3,9 +3,12 @@ package io.ringfence.benchmarks.ringfence;
 import io.ringfence.Group;
 import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.benchmarks.load.RandomValues;
+import io.ringfence.benchmarks.load.Site;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.http.OperatorHttp;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 
 /** One node of {@link Entities}. It responds to each line of its input with a line of figures. */
 public final class EntitiesHost {
@@ -29,6 +34,7 @@ public final class EntitiesHost {
     private final ReplicaHost<?, ?> host;
     private final HostedPartitions<?, ?> partitions;
     private final EntityClient<Value.State, EventMap.Put, EventMap.Reply> values;
+    private final String url;
     private final LongAdder done = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
@@ -37,17 +43,19 @@ public final class EntitiesHost {
     private Thread writer;
     private volatile boolean writing;
 
-    private EntitiesHost(Group<?, ?, ?> group, ReplicaHost<?, ?> host) {
+    private EntitiesHost(Group<?, ?, ?> group, ReplicaHost<?, ?> host, String url) {
+        this.url = url;
         this.host = host;
         this.partitions = host.partitioned(group);
         this.values = host.entities(Value.class);
     }
 
-    /** Takes its id, its directory, its address, and the seed nodes. */
+    /** Takes its id, its directory, its address, the seed nodes, and last the partitions. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Group<?, ?, ?> group = Value.group();
-        try (var host = Value.start(group, arguments)) {
-            EntitiesHost node = new EntitiesHost(group, host);
+        Group<?, ?, ?> group = Value.group().withPartitions(Integer.parseInt(arguments[5]));
+        try (var host = Value.start(group, arguments);
+                var http = OperatorHttp.start(host, Site.HOST, 0)) {
+            EntitiesHost node = new EntitiesHost(group, host, http.urlAt(Site.HOST));
             BufferedReader input =
                     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = input.readLine(); line != null; line = input.readLine()) {
@@ -72,6 +80,8 @@ public final class EntitiesHost {
                             .value();
             case "fill" -> fill(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
             case "start" -> start(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+            case "url" -> url;
+            case "checksum" -> checksum(Integer.parseInt(words[1]));
             case "figures" -> figures();
             case "stop" -> stop();
             default -> throw new IllegalArgumentException(words[0]);
@@ -93,6 +103,26 @@ public final class EntitiesHost {
                                                 s.snapshot().index().value(),
                                                 s.term()))
                 .orElse("- 0 0 0");
+    }
+
+    /** Reads each entity by its key. */
+    private long checksum(int keys) {
+        CRC32C all = new CRC32C();
+        for (int from = 0; from < keys; from += OUTSTANDING) {
+            var reads =
+                    IntStream.range(from, Math.min(keys, from + OUTSTANDING))
+                            .mapToObj(key -> values.state("k" + key, Consistency.LOCAL, TIMEOUT))
+                            .toList();
+            for (var read : reads) {
+                all.update(
+                        read.toCompletableFuture()
+                                .join()
+                                .orElseThrow()
+                                .value()
+                                .getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        return all.getValue();
     }
 
     private String fill(int fromKey, int toKey) {

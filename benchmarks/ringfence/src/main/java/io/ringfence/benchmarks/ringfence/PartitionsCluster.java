@@ -27,6 +27,7 @@ final class PartitionsCluster implements AutoCloseable {
     private final Process[] hosts;
     private final boolean partitioned;
     private int heapMebibytes;
+    private int entityPartitions = 1;
     private Process service;
 
     PartitionsCluster(int nodes, boolean partitioned, int heapMebibytes) throws IOException {
@@ -52,6 +53,24 @@ final class PartitionsCluster implements AutoCloseable {
         awaitEven();
     }
 
+    void startAll(int partitions) throws IOException, InterruptedException {
+        entityPartitions = partitions;
+        startAll();
+    }
+
+    String path(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    /** Runs a command of Ringfence, with the heap of a node. */
+    void command(String... words) throws IOException, InterruptedException {
+        Process command = launch(words[0], "io.ringfence.app.Main", words);
+        command.getInputStream().transferTo(System.err);
+        if (command.waitFor() != 0) {
+            throw new IOException(Files.readString(directory.resolve(words[0] + ".log")));
+        }
+    }
+
     /** Stops all nodes, and starts them with another heap. */
     void restartAll(int mebibytes) throws IOException, InterruptedException {
         Stream.of(hosts).forEach(Process::destroy);
@@ -64,15 +83,16 @@ final class PartitionsCluster implements AutoCloseable {
         hosts[node] =
                 launch(
                         "r" + node,
-                        application,
+                        application.getName(),
                         "r" + node,
                         directory.resolve("r" + node).toString(),
                         addresses.get(node),
                         String.join(",", addresses),
-                        String.valueOf(partitioned));
+                        String.valueOf(partitioned),
+                        String.valueOf(entityPartitions));
     }
 
-    private Process launch(String name, Class<?> main, String... arguments) throws IOException {
+    private Process launch(String name, String main, String... arguments) throws IOException {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(
@@ -86,7 +106,7 @@ final class PartitionsCluster implements AutoCloseable {
                         "-XX:+IgnoreUnrecognizedVMOptions",
                         "-XX:+UseTransparentHugePages",
                         "-XX:+AlwaysPreTouch"));
-        words.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        words.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
         words.addAll(List.of(arguments));
         return new ProcessBuilder(words)
                 .redirectError(
@@ -96,7 +116,8 @@ final class PartitionsCluster implements AutoCloseable {
 
     /** Asks a {@link PartitionsService}, whose CPU time belongs to no node. */
     List<String> askService(String line) throws IOException {
-        if (service == null) service = launch("service", PartitionsService.class, addresses.get(0));
+        if (service == null)
+            service = launch("service", PartitionsService.class.getName(), addresses.get(0));
         service.outputWriter().append(line + "\n").flush();
         return result(service, "service");
     }

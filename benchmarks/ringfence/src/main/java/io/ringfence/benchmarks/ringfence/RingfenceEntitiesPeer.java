@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Like {@link RingfenceSessionsPeer}, but each key is an entity of the kind {@link Value}. */
-public final class RingfenceEntitiesPeer extends RingfenceEventsPeer {
+public class RingfenceEntitiesPeer extends RingfenceEventsPeer {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Override

@@ -14,19 +14,6 @@ import java.util.List;
 
 /** Three applications that embed a replica of {@link EventMap}, and a client in their cluster. */
 public class RingfenceEventsPeer implements Peer {
-    /** The heap and the compiler options of {@code ./ringfence node}. */
-    private static final List<String> OPTIONS =
-            List.of(
-                    "-Xmx4g",
-                    "-XX:Tier4InvocationThreshold=1500",
-                    "-XX:Tier4MinInvocationThreshold=300",
-                    "-XX:Tier4CompileThreshold=4500",
-                    "-XX:FreqInlineSize=150",
-                    "-XX:InlineSmallCode=1000",
-                    "-XX:MaxInlineLevel=9",
-                    "-XX:MaxTenuringThreshold=0",
-                    "-XX:MinHeapFreeRatio=60");
-
     private ActorSystem<Void> system;
 
     @Override
@@ -37,7 +24,7 @@ public class RingfenceEventsPeer implements Peer {
     @Override
     public List<String> server(int index, Site site) {
         return Tethered.java(
-                OPTIONS,
+                Tethered.NODE_OPTIONS,
                 application(),
                 "r" + index,
                 site.directory(index).resolve("data").toString(),
