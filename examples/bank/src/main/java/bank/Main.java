@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** One node of the bank. Its settings are in {@code application.conf}. */
 public final class Main {
@@ -22,7 +23,7 @@ public final class Main {
 
         var bank =
                 Group.of("bank", new Account(), new Transfer())
-                        .withPartitions(8)
+                        .withPartitions(settings.getInt("partitions"))
                         .withVoters(settings.getString("voters").split(",", -1));
         var approvals =
                 EntityOutbox.each(
@@ -33,9 +34,14 @@ public final class Main {
                             System.out.println("Approve " + id + " by " + next.event().until());
                             return Optional.empty();
                         });
+        var reports = new PGSimpleDataSource();
+        reports.setUrl(settings.getString("reports-url"));
+        var bookings =
+                EntityOutbox.jdbc("bookings", Account.Event.class, reports, Bookings::insert);
         var host =
                 ReplicaSetup.of(bank, Path.of(settings.getString("directory")))
                         .withOutbox(bank, approvals)
+                        .withOutbox(bank, bookings)
                         .withMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
                         .start();
 
@@ -43,6 +49,7 @@ public final class Main {
         new Web(
                         host.entities(Account.class),
                         host.entities(Transfer.class),
+                        new Bookings(reports),
                         URI.create(operators.urlAt("127.0.0.1")))
                 .listen(settings.getInt("port"));
     }

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.stream.IntStream;
 record Web(
         EntityClient<Account.State, Account.Command, Boolean> accounts,
         EntityClient<Transfer.State, Transfer.Command, Transfer.Status> transfers,
+        Bookings bookings,
         URI operators) {
     private static final Duration WITHIN = Duration.ofSeconds(10);
     private static final Duration RESULT_WITHIN = Duration.ofMinutes(1);
@@ -54,6 +56,7 @@ record Web(
                                 "application/json",
                                 operators.resolve("/v1/partitions").toURL().openStream());
                 case "GET /total" -> sendSum(exchange, demoAccounts());
+                case "GET /report" -> send(exchange, 200, "application/json", bookings.report());
                 case "POST /balance" -> balance(exchange, name(form, "account"));
                 case "POST /open" -> open(exchange, name(form, "account"));
                 case "POST /transfer" -> transfer(exchange, order(form));
@@ -62,6 +65,8 @@ record Web(
             }
         } catch (NotDone e) {
             send(exchange, status(e.outcome()), "text/plain", e.getMessage());
+        } catch (SQLException e) {
+            send(exchange, 503, "text/plain", "the read model is not available: " + e.getMessage());
         } catch (IllegalArgumentException e) {
             send(exchange, 400, "text/plain", "invalid request: " + e.getMessage());
         }

@@ -1,6 +1,10 @@
 package bank.demo;
 
+import bank.Bookings;
+import io.ringfence.persistence.DataDirectory;
+import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.protocol.ReplicaId;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -8,18 +12,24 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Stands in for production: runs four nodes on this machine, and restarts one that is killed. */
+/**
+ * Stands in for production: runs the nodes and the database of the read model on this machine, and
+ * restarts a node that is killed.
+ */
 public final class Demo {
     /** The pages follow this port. Operators are 100 higher, and Akka is 200 higher. */
     private static final int BASE = Integer.getInteger("bank.base-port", 8400);
 
-    private static final int NODES = 4;
+    private static final int NODES = Integer.getInteger("bank.nodes", 4);
+    private static final int PARTITIONS = Integer.getInteger("bank.partitions", 8);
     private static final int ACCOUNTS = 100;
     private static final int RESTART_SECONDS = 10;
 
@@ -29,6 +39,7 @@ public final class Demo {
     private final Path data;
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Process> nodes = new CopyOnWriteArrayList<>();
+    private String reportsUrl;
     private boolean stopping;
 
     private Demo(Path data) {
@@ -38,13 +49,15 @@ public final class Demo {
     /**
      * @param arguments the data directory
      */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments)
+            throws IOException, InterruptedException, SQLException {
         new Demo(Files.createDirectories(Path.of(arguments[0]).toAbsolutePath())).run();
     }
 
-    private void run() throws IOException, InterruptedException {
+    private void run() throws IOException, InterruptedException, SQLException {
         System.out.println("Starting " + NODES + " nodes in " + data + " ...");
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
+        startReports();
         for (int n = 1; n <= NODES; n++) nodes.add(start(n));
         for (int n = 1; n <= NODES; n++) {
             awaitDone(HttpRequest.newBuilder(url(100 + n, "/health/ready")));
@@ -65,6 +78,24 @@ public final class Demo {
                 if (!node.isAlive() && node.exitValue() == KILLED) restart(n);
             }
         }
+    }
+
+    private synchronized void startReports() throws InterruptedException, SQLException {
+        try (var directory =
+                DataDirectory.open(data.resolve("reports"), "reports", ReplicaId.of("reports"))) {
+            Database database = EmbeddedPostgres.start(directory).database();
+            reportsUrl =
+                    "%s?user=%s&password=%s"
+                            .formatted(database.address(), database.user(), database.password());
+        }
+        try (var sql = DriverManager.getConnection(reportsUrl);
+                var create = sql.createStatement()) {
+            create.execute(Bookings.TABLE);
+        }
+    }
+
+    private static String voters() {
+        return String.join(",", IntStream.rangeClosed(1, NODES).mapToObj(n -> "r" + n).toList());
     }
 
     private static URI url(int offset, String path) {
@@ -91,6 +122,8 @@ public final class Demo {
                                 "-Dringfence.replica=r" + n,
                                 "-Dakka.remote.artery.canonical.port=" + (BASE + 200 + n),
                                 "-Dbank.directory=" + data.resolve("r" + n),
+                                "-Dbank.voters=" + voters(),
+                                "-Dbank.partitions=" + PARTITIONS,
                                 "-Dbank.port=" + (BASE + n),
                                 "-Dbank.operator-port=" + (BASE + 100 + n)));
         IntStream.range(0, NODES)
@@ -102,8 +135,9 @@ public final class Demo {
                                                 + "=akka://ringfence@127.0.0.1:"
                                                 + (BASE + 201 + i)));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "bank.Main"));
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder node = new ProcessBuilder(command);
+        node.environment().put("BANK_REPORTS_URL", reportsUrl);
+        return node.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(n).toFile()))
                 .start();
     }
@@ -138,5 +172,6 @@ public final class Demo {
         nodes.forEach(node -> node.onExit().join());
         // A node that was killed has left its own PostgreSQL running.
         for (int n = 1; n <= NODES; n++) EmbeddedPostgres.stopLeftover(data.resolve("r" + n));
+        EmbeddedPostgres.stopLeftover(data.resolve("reports"));
     }
 }

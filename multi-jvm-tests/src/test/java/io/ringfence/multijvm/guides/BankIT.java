@@ -7,6 +7,7 @@ import io.ringfence.multijvm.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The entities of {@code examples/bank}, on the four nodes of its demo. */
+/** The entities of {@code examples/bank}, on the nodes of its demo. */
 class BankIT {
     private static final String DONE = "200 done";
     private static final String EXPIRED = "409 the deadline has passed";
@@ -62,7 +63,7 @@ class BankIT {
     @Test
     void waitingTransfersSurviveAKillADrainAndARestore() throws IOException {
         bank = new BankProcesses(root);
-        bank.startDemo();
+        bank.startDemo(4, 8);
 
         killUnderTransfers();
         drainUnderTransfers();
@@ -76,6 +77,43 @@ class BankIT {
                 .startsWith("409")
                 .contains("another transfer has this id");
         assertTotalAfter(35);
+    }
+
+    @Test
+    void theBankGoesFromOnePartitionToSixAndBackToTwo() throws IOException {
+        bank = new BankProcesses(root);
+        bank.startDemo(3, 1);
+        var held = hold(orders(17, 24, 60_000));
+        List<Order> expiring = new ArrayList<>();
+
+        expiring.addAll(changeUnderTransfers(SMALL.subList(0, 8), 25, 6, 6));
+        expiring.addAll(changeUnderTransfers(SMALL.subList(8, 16), 33, 3, 2));
+
+        orders(17, 24, 60_000).forEach(order -> await(() -> timers(order), "deadline"));
+        orders(17, 24, 60_000).forEach(this::approve);
+        assertResults(held, DONE);
+        SMALL.forEach(this::assertPaidOnce);
+        // A deadline that fired twice would refund twice.
+        expiring.forEach(this::assertRefunded);
+        assertTotalAfter(40);
+        await(() -> bank.get("/report"), "{\"bookings\":180,\"cents\":10000000}");
+    }
+
+    /** Returns transfers whose deadlines come before, during and after the change. */
+    private List<Order> changeUnderTransfers(
+            List<Order> small, int first, int nodes, int partitions) throws IOException {
+        List<Order> expiring =
+                IntStream.range(0, 8)
+                        .mapToObj(i -> new Order(first + i, 60_000, 1 + 6 * i))
+                        .toList();
+        hold(expiring);
+        var running = start(small);
+        Path backup = root.resolve("frozen" + partitions);
+        bank.operate("backup", "--freeze", backup.toString());
+        bank.restore(backup, nodes, partitions);
+        assertThat(bank.getAsOperator("/v1/partitions")).contains("\"count\":" + partitions);
+        assertResults(running, DONE);
+        return expiring;
     }
 
     private void killUnderTransfers() {
@@ -107,13 +145,13 @@ class BankIT {
         assertThat(logs()).contains("Approve t17 by ");
     }
 
-    private void restoreWithWaitingTimers() {
+    private void restoreWithWaitingTimers() throws IOException {
         hold(List.of(OVER_THE_RESTORE, EXPIRES_AFTER_THE_BACKUP));
         Path backup = root.resolve("saved");
 
         bank.operate("backup", backup.toString());
         clients.shutdownNow();
-        bank.restore(backup);
+        bank.restore(backup, 1, 8);
 
         // No request has reached this transfer since the restore.
         await(() -> balance(EXPIRES_AFTER_THE_BACKUP.n()), sum(1, 100_000, 1, 1));
@@ -121,13 +159,16 @@ class BankIT {
         await(() -> timers(OVER_THE_RESTORE), "deadline");
         approve(OVER_THE_RESTORE);
         assertPaidOnce(OVER_THE_RESTORE);
-        assertThat(entityFiles("n1")).isNotEmpty();
+        assertThat(entityFiles("data/r1")).isNotEmpty();
     }
 
-    /** The requests go to all four nodes. */
+    /** The requests go to all of the first nodes. */
     private List<CompletableFuture<String>> start(List<Order> orders) {
         return orders.stream()
-                .map(o -> CompletableFuture.supplyAsync(() -> transfer(1 + o.n() % 4, o), clients))
+                .map(
+                        o ->
+                                CompletableFuture.supplyAsync(
+                                        () -> transfer(1 + o.n() % bank.firstNodes(), o), clients))
                 .toList();
     }
 

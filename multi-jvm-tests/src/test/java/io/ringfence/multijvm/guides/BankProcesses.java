@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.hc.client5.http.classic.methods.HttpGet;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
@@ -33,12 +34,13 @@ final class BankProcesses implements AutoCloseable {
     private static final Path EXAMPLE =
             Path.of("..", "examples", "bank", "src", "main").toAbsolutePath();
 
-    /** The bank uses four ports above each of this one, and 100 and 200 more. */
-    private final int base = Ports.freeInARow(205);
+    /** The bank uses six ports above each of this one, and 100 and 200 more. */
+    private final int base = Ports.freeInARow(207);
 
     private final Path root;
     private final String classPath;
     private Terminal running;
+    private int firstNodes;
 
     BankProcesses(Path root) throws IOException {
         this.root = root;
@@ -51,8 +53,14 @@ final class BankProcesses implements AutoCloseable {
         }
     }
 
-    void startDemo() {
-        start("demo", "-Dbank.base-port=" + base, "bank.demo.Demo data");
+    void startDemo(int nodes, int partitions) {
+        if (firstNodes == 0) firstNodes = nodes;
+        start(
+                "demo" + nodes + "-" + partitions,
+                "-Dbank.nodes=" + nodes,
+                "-Dbank.partitions=" + partitions,
+                "-Dbank.base-port=" + base,
+                "bank.demo.Demo data");
         Await.until(
                 "the bank is ready",
                 WITHIN,
@@ -61,20 +69,34 @@ final class BankProcesses implements AutoCloseable {
         assertThat(running.output()).contains("Ready.");
     }
 
-    /** Replaces the demo with one node that has the backup, on the ports of r1. */
-    void restore(Path backup) {
+    /** Replaces the nodes with others that have the backup. The read model stays. */
+    void restore(Path backup, int nodes, int partitions) throws IOException {
         running.end();
-        String data = root.resolve("n1").toString();
-        run("restore", backup.toString(), "--replica", "n1", "--voters", "n1", "--data-dir", data);
-        start(
-                "restored",
-                "-Dlogback.configurationFile=io/ringfence/app/logback.xml",
-                "-Dringfence.replica=n1 -Dbank.voters=n1 -Dbank.directory=n1",
-                "-Dbank.port=" + (base + 1),
-                "-Dbank.operator-port=" + (base + 101),
-                "-Dakka.remote.artery.canonical.port=" + (base + 201),
-                "-Dakka.cluster.seed-nodes.0=akka://ringfence@127.0.0.1:" + (base + 201),
-                "bank.Main");
+        Path old = Files.createTempDirectory(root, "old");
+        for (int n = 1; Files.exists(directory(n)); n++) {
+            Files.move(directory(n), old.resolve("r" + n));
+        }
+        String voters =
+                String.join(",", IntStream.rangeClosed(1, nodes).mapToObj(n -> "r" + n).toList());
+        for (int n = 1; n <= nodes; n++) {
+            run(
+                    "restore",
+                    backup.toString(),
+                    "--partitions=" + partitions,
+                    "--replica=r" + n,
+                    "--voters=" + voters,
+                    "--data-dir=" + directory(n));
+        }
+        startDemo(nodes, partitions);
+    }
+
+    /** The number of nodes before any restore. */
+    int firstNodes() {
+        return firstNodes;
+    }
+
+    private Path directory(int node) {
+        return root.resolve("data/r" + node);
     }
 
     private void start(String name, String... words) {
@@ -95,8 +117,10 @@ final class BankProcesses implements AutoCloseable {
                 .isTrue();
     }
 
-    void operate(String command, String argument) {
-        run(command, argument, "--url", url(101, ""));
+    void operate(String... words) {
+        run(
+                Stream.concat(Stream.of(words), Stream.of("--url", url(101, "")))
+                        .toArray(String[]::new));
     }
 
     private void run(String... words) {
