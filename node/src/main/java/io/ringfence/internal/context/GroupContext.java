@@ -89,7 +89,7 @@ public record GroupContext(
     public LeaderRules leaderRules() {
         return LeaderRules.of(
                 settings().snapshots(),
-                SkippedSnapshots.of(tree).atMost(),
+                SkippedSnapshots.of(tree).atMost().among(budget.groups()),
                 settings().times(),
                 decisions.fixedState());
     }

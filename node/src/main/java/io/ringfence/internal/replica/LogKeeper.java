@@ -61,7 +61,8 @@ final class LogKeeper {
                 .limited(pace.saving(state.log(), limit))
                 .skipping(
                         skipped.within(budget.targetBytes(), heap.isGivingBack())
-                                .withSecondCopy(stateInFile));
+                                .withSecondCopy(stateInFile)
+                                .among(shared.budget().groups()));
     }
 
     /** No snapshot waits while the log or the heap needs the room. A slow one needs more. */

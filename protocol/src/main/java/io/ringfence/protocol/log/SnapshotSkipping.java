@@ -12,20 +12,37 @@ import io.ringfence.protocol.SnapshotSettings;
  * @param busyMillis a position due by entry count is skipped if the entries since the previous one
  *     took less time than this
  * @param secondCopy whether a file contains the state too, so that a sole voter may skip
+ * @param timesMin the spacing for a small state, as a multiple of {@code every-size}
  */
-public record SnapshotSkipping(long spacingBytesMax, long busyMillis, boolean secondCopy) {
+public record SnapshotSkipping(
+        long spacingBytesMax, long busyMillis, boolean secondCopy, int timesMin) {
     /** Every snapshot is taken. */
     public static final SnapshotSkipping NONE = new SnapshotSkipping(0, 0);
 
     /** The entries between two snapshots are at most this many times what a snapshot writes. */
     private static final int STATES_MAX = 3;
 
+    /**
+     * Even a small snapshot stores the tail of the log, and this much fits the database's buffers.
+     */
+    private static final int TIMES_FOR_A_NODE = 4;
+
     public SnapshotSkipping(long spacingBytesMax, long busyMillis) {
-        this(spacingBytesMax, busyMillis, false);
+        this(spacingBytesMax, busyMillis, false, 1);
     }
 
     public SnapshotSkipping withSecondCopy(boolean exists) {
-        return equals(NONE) ? NONE : new SnapshotSkipping(spacingBytesMax, busyMillis, exists);
+        return equals(NONE)
+                ? NONE
+                : new SnapshotSkipping(spacingBytesMax, busyMillis, exists, timesMin);
+    }
+
+    /** For a replica on a node with that many groups. */
+    public SnapshotSkipping among(int groups) {
+        int times = Math.max(1, TIMES_FOR_A_NODE / groups);
+        return equals(NONE)
+                ? NONE
+                : new SnapshotSkipping(spacingBytesMax, busyMillis, secondCopy, times);
     }
 
     /**
@@ -50,14 +67,16 @@ public record SnapshotSkipping(long spacingBytesMax, long busyMillis, boolean se
     /**
      * The bytes of entries between two size-based positions, for a state of that size. It is the
      * largest of 1, 2, 3, 4, 6, 8, 12, 16 … times {@code every-size} that is at most three times
-     * the state. A state with a second copy counts twice, because a snapshot writes both.
+     * the state, or {@code timesMin} if that is more. A state with a second copy counts twice,
+     * because a snapshot writes both.
      */
     public long spacing(SnapshotSettings settings, long stateBytes) {
         long every = settings.everyBytes();
         if (every == 0) return 0;
         int states = secondCopy ? 2 * STATES_MAX : STATES_MAX;
         long most = stateBytes > spacingBytesMax / states ? spacingBytesMax : states * stateBytes;
-        long times = Math.max(1, most / every);
+        long least = Math.max(1, Math.min(timesMin, spacingBytesMax / every));
+        long times = Math.max(least, most / every);
         long power = Long.highestOneBit(times);
         return every * (power + (times & power / 2));
     }

@@ -92,6 +92,18 @@ class SnapshotSkippingTest {
     }
 
     @Test
+    void theSmallStatesOfANodeShareAWiderSpacingWithinItsLimit() {
+        long every = SETTINGS.everyBytes();
+
+        assertThat(List.of(1, 2, 3, 64))
+                .map(groups -> SKIPPING.among(groups).spacing(SETTINGS, 1) / every)
+                .containsExactly(4L, 2L, 1L, 1L);
+        assertThat(new SnapshotSkipping(3 * every, 1_000).among(1).spacing(SETTINGS, 1))
+                .isEqualTo(3 * every);
+        assertThat(SnapshotSkipping.NONE.among(1)).isEqualTo(SnapshotSkipping.NONE);
+    }
+
+    @Test
     void theSpacingStaysWithinItsLimit() {
         assertThat(positions(SKIPPING, SETTINGS, log(200), Long.MAX_VALUE))
                 .containsExactly(100L, 200L);
