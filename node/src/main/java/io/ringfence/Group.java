@@ -96,7 +96,8 @@ public record Group<S, C, R>(
 
     /**
      * Splits the state of a {@link io.ringfence.api.Partitioned} state machine by key. Each
-     * partition has three replicas, or one on each initial node if there are fewer. Take about one for each node. Only entities can change the number later, by the restore of a backup.
+     * partition has three replicas, or one on each initial node if there are fewer. Take about one
+     * for each node. Only entities can change the number later, by the restore of a backup.
      *
      * @param count from 1 to 64
      */

@@ -144,7 +144,7 @@ final class StarterNode implements AutoCloseable {
         if (count != 0) return count;
         if (temporary.isPresent()) return TEMPORARY_PARTITIONS;
         throw new StartupException(
-                "set ringfence.node.partitions to the number of partitions: about twice the most"
+                "set ringfence.node.partitions to the number of partitions: at least the most"
                         + " nodes that you expect. It can never change");
     }
 

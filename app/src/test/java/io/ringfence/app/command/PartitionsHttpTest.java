@@ -155,6 +155,7 @@ class PartitionsHttpTest {
         assertThat(status("viewer", "GET", "/v1/partitions", "")).isEqualTo(200);
         assertThat(status("nobody", "GET", "/v1/partitions", "")).isEqualTo(401);
         assertThat(status("viewer", "POST", "/v1/partitions/drain", "{}")).isEqualTo(403);
+        assertThat(status("viewer", "POST", "/v1/partitions/freeze", "")).isEqualTo(403);
         assertThat(status("viewer", "POST", "/v1/partitions/snapshot", "")).isEqualTo(403);
         assertThat(status("admin", "POST", "/v1/partitions/drain", "{\"node\":1}")).isEqualTo(400);
         assertThat(status("admin", "GET", "/v1/backup", "")).isEqualTo(400);

@@ -118,7 +118,8 @@ record PositionCheck(
             return mismatch(
                     found,
                     last.isAfter(each.getValue()) ? "gap" : "restored",
-                    "has the events of the former partition %s up to %s, but that partition ended at %s. Repair the read model"
+                    ("has the events of the former partition %s up to %s, but that partition"
+                                    + " ended at %s. Repair the read model")
                             .formatted(each.getKey(), each.getValue(), last));
         }
         return Optional.empty();

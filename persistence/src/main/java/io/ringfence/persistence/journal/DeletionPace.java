@@ -9,13 +9,13 @@ package io.ringfence.persistence.journal;
  */
 record DeletionPace(long startMillis, long endMillis) {
     /** A deletion keeps a CPU of the database busy, for about 5 ms for each MiB. */
-    static final long STEP_BYTES = 512 << 10;
+    static final long STEP_BYTES = 2 << 20;
 
     private static final long FIRST_SPAN_MILLIS = 10_000;
     private static final long SPAN_MILLIS_MAX = 60_000;
 
     /** Writes do not notice this rate, so a small journal need not wait. */
-    private static final long BYTES_PER_MILLI_MIN = 256;
+    private static final long BYTES_PER_MILLI_MIN = 512;
 
     static DeletionPace first(long nowMillis) {
         return new DeletionPace(nowMillis - FIRST_SPAN_MILLIS, nowMillis);

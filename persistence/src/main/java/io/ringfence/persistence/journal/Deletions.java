@@ -177,7 +177,7 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
                     .match(DeleteMessagesSuccess.class, this::onDeleted)
                     .match(Resume.class, resume -> deleteNext())
                     .match(DeleteMessagesFailure.class, failed -> giveUp(failed.cause()))
-                    .match(DeleteSnapshotsFailure.class, failed -> giveUp(failed.cause()))
+                    .match(DeleteSnapshotsFailure.class, this::onStatesKept)
                     .match(DeleteSnapshotsSuccess.class, done -> deleteNext())
                     .build();
         }
@@ -189,6 +189,11 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
 
         private void deleteOlderStates() {
             deleteSnapshots(SnapshotSelectionCriteria.create(upTo - 1, Long.MAX_VALUE));
+        }
+
+        private void onStatesKept(DeleteSnapshotsFailure failed) {
+            warn(failed.cause());
+            deleteNext();
         }
 
         private void deleteNext() {
@@ -206,22 +211,28 @@ public final class Deletions extends AbstractBehavior<Deletions.Command> {
             deletedUpTo = deleted.toSequenceNr();
             erased = deletedUpTo;
             long pauseMillis = dueMillis - nowMillis();
-            if (deletedUpTo >= upTo || (superseded && pauseMillis > 0))
+            if (deletedUpTo >= upTo || (superseded && pauseMillis > 0)) {
                 getContext().stop(getSelf());
-            else if (pauseMillis <= 0) deleteNext();
-            else
-                timers().startSingleTimer(
-                                Resume.class, new Resume(), Duration.ofMillis(pauseMillis));
+            } else if (pauseMillis <= 0) {
+                deleteNext();
+            } else {
+                Duration pause = Duration.ofMillis(pauseMillis);
+                timers().startSingleTimer(Resume.class, new Resume(), pause);
+            }
         }
 
         /** The deletion after the next snapshot removes the remaining rows. */
         private void giveUp(Throwable cause) {
+            warn(cause);
+            getContext().stop(getSelf());
+        }
+
+        private void warn(Throwable cause) {
             LOG.warn(
                     "{}: journal rows behind a snapshot could not be deleted; they will "
                             + "be after the next one: {}",
                     target.persistenceId(),
                     cause.toString());
-            getContext().stop(getSelf());
         }
     }
 }

@@ -35,6 +35,6 @@ class DeletionPaceTest {
         DeletionPace quiet = pace.next(3_600_000);
 
         assertThat(quiet.stepMillis(3_600_000, MIB, 60 * MIB)).isEqualTo(1_000);
-        assertThat(quiet.stepMillis(3_600_000, 1_024, 2_048)).isEqualTo(4);
+        assertThat(quiet.stepMillis(3_600_000, 1_024, 2_048)).isEqualTo(2);
     }
 }

@@ -10,6 +10,9 @@ import java.util.Optional;
  * itself (ADR 0033). Thread-safe.
  */
 final class NewRequests {
+    /** With more, the leader would be idle while the client works. */
+    private static final int HELD_MAX = 256;
+
     private List<ClientRequest> waiting = new ArrayList<>();
     private boolean woken;
 
@@ -18,12 +21,14 @@ final class NewRequests {
      */
     void add(ClientRequest request, Runnable wake) {
         Optional<CallbackQueue> caller = CallbackQueue.current();
+        boolean held;
         synchronized (this) {
             waiting.add(request);
-            if (woken || (caller.isPresent() && waiting.size() > 1)) return;
-            woken = caller.isEmpty();
+            held = caller.isPresent() && waiting.size() < HELD_MAX;
+            if (woken || (held && waiting.size() > 1)) return;
+            woken = !held;
         }
-        if (caller.isPresent()) caller.get().execute(wake);
+        if (held) caller.get().execute(wake);
         else wake.run();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.api.internal.ManualTimer;
 import io.ringfence.api.internal.wire.Operation;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,6 +35,13 @@ class NewRequestsTest {
         complete(this::request, elsewhere, this::request);
 
         assertThat(batches).startsWith(2, 1);
+    }
+
+    @Test
+    void aLargeBatchLeavesWhileTheCallbacksContinue() {
+        complete(Collections.<Runnable>nCopies(300, this::request).toArray(Runnable[]::new));
+
+        assertThat(batches).startsWith(256, 44);
     }
 
     private void complete(Runnable... outcomes) {

@@ -55,8 +55,9 @@ public final class GroupFreeze implements AutoCloseable {
     /** Pauses no client if the outboxes are already known to need an operator. */
     void start() {
         JsonNode outboxes = get("/v1/outboxes");
-        if (!outboxes.path("unanswered").isEmpty())
+        if (!outboxes.path("unanswered").isEmpty()) {
             throw refusal("not all partitions serve", outboxes);
+        }
         requireDrainable(outboxes);
         if (!command.hasPartitions()) throw notOfEntities();
         JsonNode group = get("/v1/partitions");

@@ -82,11 +82,14 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
                             + ". If a recovery has lost these messages, accept that with ringfence"
                             + " outbox accept --all");
         }
-        if (freeze.isEmpty()) set.writeManifest();
-        else if (FrozenBackup.of(set).isPresent()) freeze.get().keepFor(set);
-        else
+        if (freeze.isEmpty()) {
+            set.writeManifest();
+        } else if (FrozenBackup.of(set).isPresent()) {
+            freeze.get().keepFor(set);
+        } else {
             throw new IOException(
                     "messages were still in flight, or a release or the freeze has changed");
+        }
         long bytes = saved.stream().mapToLong(each -> each.chunks().bytes()).sum();
         JsonNode json =
                 Json.object()

@@ -35,7 +35,8 @@ record PartitionsRestore(
     PartitionsRestore {
         if (count != set.digests().size() && frozen.isEmpty()) {
             throw new StartupException(
-                    "the backup has %d partitions. To change that number, save a group of entities with ringfence backup --freeze"
+                    ("the backup has %d partitions. To change that number, save a group"
+                                    + " of entities with ringfence backup --freeze")
                             .formatted(set.digests().size()));
         }
     }

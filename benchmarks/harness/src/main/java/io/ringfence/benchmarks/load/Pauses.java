@@ -47,8 +47,9 @@ record Pauses(Servers servers, IntFunction<CompletableFuture<?>> write) {
                         write.apply(key)
                                 .thenRun(
                                         () -> {
-                                            if (left.remove(key) && left.isEmpty())
+                                            if (left.remove(key) && left.isEmpty()) {
                                                 all.complete(true);
+                                            }
                                         });
             }
             if (all.copy().completeOnTimeout(false, RETRY_MILLIS, TimeUnit.MILLISECONDS).join()) {

@@ -116,8 +116,9 @@ final class PartitionsCluster implements AutoCloseable {
 
     /** Asks a {@link PartitionsService}, whose CPU time belongs to no node. */
     List<String> askService(String line) throws IOException {
-        if (service == null)
+        if (service == null) {
             service = launch("service", PartitionsService.class.getName(), addresses.get(0));
+        }
         service.outputWriter().append(line + "\n").flush();
         return result(service, "service");
     }
