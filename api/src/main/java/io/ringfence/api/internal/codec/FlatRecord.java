@@ -6,13 +6,11 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +40,6 @@ final class FlatRecord {
     private static final int DIGITS_MAX = 18;
 
     private static final byte[] TRUE = utf8("true");
-    private static final long EACH_BYTE = 0x0101010101010101L;
-    private static final VarHandle LONGS =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     /**
      * @param label the name with its quotes and its colon
@@ -157,11 +152,8 @@ final class FlatRecord {
     }
 
     private static boolean has(byte[] json, int at, byte[] part) {
-        if (at + part.length > json.length) return false;
-        for (int i = 0; i < part.length; i++) {
-            if (json[at + i] != part[i]) return false;
-        }
-        return true;
+        int end = at + part.length;
+        return end <= json.length && Arrays.equals(json, at, end, part, 0, part.length);
     }
 
     /** Whether the JSON starts like that of this record. */
@@ -202,7 +194,7 @@ final class FlatRecord {
     private static int readText(byte[] json, int at, Component component, Object[] values) {
         if (json[at] != '"') return -1;
         boolean ascii = true;
-        int end = skipPlain(json, at + 1);
+        int end = at + 1;
         for (; end < json.length && json[end] != '"'; end++) {
             if (json[end] < ' ' || json[end] == '\\') ascii = false;
         }
@@ -210,22 +202,6 @@ final class FlatRecord {
         String text = new String(json, at + 1, end - at - 1, StandardCharsets.UTF_8);
         values[component.position()] = text;
         return ascii || (isPlain(text) && text.indexOf(JsonType.REPLACEMENT) < 0) ? end + 1 : -1;
-    }
-
-    /**
-     * Skips eight bytes at a time, while none is a quote, a backslash, a control or beyond ASCII.
-     */
-    private static int skipPlain(byte[] json, int from) {
-        int at = from;
-        for (; at + Long.BYTES <= json.length; at += Long.BYTES) {
-            long eight = (long) LONGS.get(json, at);
-            // A subtraction sets the high bit of the first byte that is too small.
-            long quotes = (eight ^ ('"' * EACH_BYTE)) - EACH_BYTE;
-            long backslashes = (eight ^ ('\\' * EACH_BYTE)) - EACH_BYTE;
-            long controls = eight - ' ' * EACH_BYTE;
-            if (((eight | quotes | backslashes | controls) & (EACH_BYTE << 7)) != 0) break;
-        }
-        return at;
     }
 
     private static int readNumber(byte[] json, int at, Component component, Object[] values) {

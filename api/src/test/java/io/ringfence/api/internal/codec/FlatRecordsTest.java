@@ -60,9 +60,7 @@ class FlatRecordsTest {
     private String text() {
         if (random.nextInt(8) == 0) return null;
         StringBuilder text = new StringBuilder();
-        for (int i = random.nextInt(3); i > 0; i--) {
-            text.append("x".repeat(random.nextInt(12))).append(character());
-        }
+        for (int i = random.nextInt(3); i > 0; i--) text.append(character());
         return text.toString();
     }
 
