@@ -85,7 +85,7 @@ class ReplicaSnapshotsTest {
                         new SnapshotSettings(4, 10_000, 2, 2, 10_000, 100_000, 2, 300));
         for (boolean copy : List.of(false, true)) {
             VolatileState busy =
-                    VolatileState.NONE.skipping(new SnapshotSkipping(10_000, 60_000, copy));
+                    VolatileState.NONE.skipping(new SnapshotSkipping(10_000, 60_000, copy, 1));
             assertThat(rules.advancing(r3, busy, Index.of(1), Index.of(6)))
                     .filteredOn(Action.TakeSnapshot.class::isInstance)
                     .hasSize(copy ? 0 : 1);

@@ -55,13 +55,13 @@ public final class GroupFreeze implements AutoCloseable {
     /** Pauses no client if the outboxes are already known to need an operator. */
     void start() {
         JsonNode outboxes = get("/v1/outboxes");
+        if (!command.hasPartitions()) throw notOfEntities();
+        JsonNode group = get("/v1/partitions");
+        if (!group.path("entities").asBoolean()) throw notOfEntities();
         if (!outboxes.path("unanswered").isEmpty()) {
             throw refusal("not all partitions serve", outboxes);
         }
         requireDrainable(outboxes);
-        if (!command.hasPartitions()) throw notOfEntities();
-        JsonNode group = get("/v1/partitions");
-        if (!group.path("entities").asBoolean()) throw notOfEntities();
         synchronized (this) {
             // An earlier backup may depend on the freeze.
             undoes = !group.path("partitions").findValuesAsText("frozen").contains("true");

@@ -56,7 +56,6 @@ record PartitionsRestore(
 
     /** The node is marked as incomplete until all of its partitions are written. */
     void into(StoppedNode node, Path dataDirectory) throws IOException {
-
         List<Integer> own =
                 IntStream.range(0, count)
                         .filter(p -> FirstRows.firstNode(p, voters).equals(table.replica().name()))
