@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Stands in for production: runs the nodes and the database of the read model on this machine, and
+ * A small local deployment: runs the nodes and the database of the read model on this machine, and
  * restarts a node that is killed.
  */
 public final class Demo {
