@@ -117,7 +117,9 @@ public record StatusRoutes(
     }
 
     static JsonObject served(Term epoch, ReplicaStatus status) {
-        return served(epoch, status.heap().flatMap(heap -> heap.warning(status.replica())));
+        Optional<String> heap = status.heap().flatMap(h -> h.warning(status.replica()));
+        Optional<String> disk = status.process().flatMap(p -> p.diskWarning(status.replica()));
+        return served(epoch, heap.or(() -> disk));
     }
 
     private static JsonObject served(Term epoch, Optional<String> warning) {

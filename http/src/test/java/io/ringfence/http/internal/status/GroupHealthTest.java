@@ -198,6 +198,15 @@ class GroupHealthTest {
     }
 
     @Test
+    void readinessWarnsOfTheDiskAsOfTheHeap() {
+        assertThat(StatusRoutes.served(Term.ZERO, R2)).doesNotContainKey("warning");
+        assertThat(StatusRoutes.served(Term.ZERO, Replicas.withHeap(R2, 1, 52)))
+                .containsEntry("warning", "r2 has used 52 % of its heap");
+        assertThat(StatusRoutes.served(Term.ZERO, Replicas.withDisk(R2, 1)))
+                .containsEntry("warning", "the disk of r2 is running out of room for its entities");
+    }
+
+    @Test
     void theLastHeapOfAStoppedNodeIsNotShown() {
         assertHealth(
                 List.of(R1, R2, Replicas.withHeap(Replicas.unreachable("r3", 9_000), 3, 71)),
