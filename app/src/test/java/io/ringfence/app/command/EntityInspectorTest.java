@@ -327,6 +327,16 @@ class EntityInspectorTest {
     }
 
     @Test
+    void aPartitionIsFoundOnlyByKindAndKey() {
+        for (String key : List.of("17", "t/07", "stock", "stock/")) {
+            assertThat(get(400, "/v1/partitions?key=" + key).path("detail").asText())
+                    .contains("KIND/KEY", "one of order, stock");
+        }
+        assertThat(get(200, "/v1/partitions?key=stock/t/07").at("/partitions/0/partition"))
+                .isEqualTo(entity("stock", "t/07").required("partition"));
+    }
+
+    @Test
     void invalidRequestsSayWhatIsWrong() {
         Map.of(
                         "entity?kind=cart&key=1", "one of order, stock",

@@ -72,6 +72,7 @@ export function arrangeForPartitions() {
 
 export function showPartitions({ placement, cluster, status }, root) {
   const { nodes } = placement;
+  if (placement.entities) byId("key-text").placeholder = "KIND/KEY";
   const partitions = placement.partitions.map(row => ({ ...row,
     statuses: cluster.partitions.find(p => p.partition === row.partition)?.replicas ?? [],
     silent: status.unanswered.some(p => p.partition === row.partition) }));
@@ -107,6 +108,7 @@ export function findKeys(read, root) {
         ? ["It is in ", link(row, nodes, root), "."]
         : ["The partitions do not exist yet."]));
     } catch (failure) {
+      found = null;
       setText("key-found", "The lookup failed: " + failure.message);
     }
   });

@@ -83,7 +83,7 @@ public final class PartitionCommands {
         @Option(
                 names = "--key",
                 paramLabel = "KEY",
-                description = "Only the partition of this key.")
+                description = "Only the partition of this key. For an entity, pass KIND/KEY.")
         private String key;
 
         @Override

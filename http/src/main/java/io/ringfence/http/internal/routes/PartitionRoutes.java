@@ -62,9 +62,22 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
     }
 
     private CompletionStage<Response> show(Request request) {
-        Optional<Integer> only = request.query("key").map(key -> Partition.of(key, hosted.count()));
+        Optional<Integer> only = request.query("key").map(this::partitionOf);
         return StatusRoutes.withTimeout(
                 PartitionsStatus.of(hosted).thenApply(status -> shown(status, only)));
+    }
+
+    /** An entity is placed by its kind and its key together. */
+    private int partitionOf(String key) {
+        String[] parts = key.split("/", 2);
+        boolean namesEntity =
+                parts.length == 2 && hosted.kindNames().contains(parts[0]) && !parts[1].isEmpty();
+        if (hasEntities() && !namesEntity) {
+            throw Refusal.badRequest(
+                    "this group has entities: pass KIND/KEY, where KIND is one of "
+                            + String.join(", ", hosted.kindNames()));
+        }
+        return Partition.of(key, hosted.count());
     }
 
     private Response shown(PartitionsStatus status, Optional<Integer> only) {
