@@ -2,13 +2,14 @@ package io.ringfence.app.command.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.app.command.Console;
+import io.ringfence.app.command.internal.FrozenBackup;
 import io.ringfence.app.command.support.BackupSet;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
-import io.ringfence.app.command.support.FrozenBackup;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
+import io.ringfence.app.internal.NodeAddresses;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.StartupException;
 import java.io.IOException;
@@ -138,10 +139,10 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
                 new IOException(
                         "no node with a replica of " + name + " has a server for operators");
         for (JsonNode node : mark.path("urls")) {
-            BackupDownload download =
-                    new BackupDownload(
-                            callsTo(node.asText(), name), command.console, total -> done -> {});
             try {
+                BackupDownload download =
+                        new BackupDownload(
+                                callsTo(node.asText(), name), command.console, total -> done -> {});
                 return new BackupCommand.Destination(BackupSet.file(directory, name))
                         .write(out -> download.save(mark.path("index").asLong(), out));
             } catch (IOException e) {
@@ -158,15 +159,13 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
         throw failure;
     }
 
-    private NodeCalls callsTo(String node, String name) {
-        URI url = URI.create(node + "/groups/" + name);
-        if (command.client().url().getScheme().equals("https")
-                && !"https".equals(url.getScheme())) {
-            throw new CommandFailure(
-                    Exit.REJECTED,
-                    "no backup: "
-                            + node
-                            + " does not use TLS. Correct ringfence.status.page on that node");
+    NodeCalls callsTo(String node, String name) throws IOException {
+        URI url;
+        try {
+            url = NodeAddresses.namedBy(command.client().url(), node + "/groups/" + name);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(
+                    e.getMessage() + ". Correct ringfence.status.page on that node", e);
         }
         return new NodeCalls(command.options, List.of(url));
     }

@@ -1,7 +1,7 @@
 package io.ringfence.app.command.support;
 
+import io.ringfence.app.internal.NodeAddresses;
 import io.ringfence.internal.client.HttpResponse;
-import io.ringfence.internal.client.Nodes;
 import java.net.URI;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -16,8 +16,6 @@ final class Redirects {
     private static final int TEMPORARY_REDIRECT = 307;
     private static final Pattern PARTITION =
             Pattern.compile("([^?#]*?(/groups/[A-Za-z0-9_-]+-\\d+))/.*");
-    private static final Pattern LOOPBACK =
-            Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[(0*:)+0*1]");
 
     private Redirects() {}
 
@@ -33,23 +31,11 @@ final class Redirects {
                 || !from.getPath().endsWith(location.group(2))) {
             return Optional.empty();
         }
-        URI to;
         try {
-            to = Nodes.address(location.group(1));
+            return Optional.of(NodeAddresses.namedBy(from, location.group(1)));
         } catch (IllegalArgumentException e) {
             throw refused(from, e.getMessage());
         }
-        if (from.getScheme().equals("https") && !to.getScheme().equals("https")) {
-            throw refused(from, to + " does not use TLS");
-        }
-        if (isLoopback(to) && !isLoopback(from)) {
-            throw refused(from, to + " can be reached only on its own machine");
-        }
-        return Optional.of(to);
-    }
-
-    private static boolean isLoopback(URI node) {
-        return LOOPBACK.matcher(node.getHost()).matches();
     }
 
     private static CommandFailure refused(URI from, String why) {

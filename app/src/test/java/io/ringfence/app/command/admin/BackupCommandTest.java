@@ -1,6 +1,7 @@
 package io.ringfence.app.command.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringfence.app.command.ServedCommands;
@@ -15,11 +16,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** The destinations of {@code backup}: files, links, pipes and devices. */
 class BackupCommandTest extends ServedCommands {
@@ -114,6 +117,23 @@ class BackupCommandTest extends ServedCommands {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         backup(file);
         assertThat(mode(file)).isEqualTo("rw-r-----");
+    }
+
+    /** Nothing is sent. */
+    @Test
+    void aRemoteNodeCannotSendTheTokenToTheOperatorsOwnMachine() throws IOException {
+        BackupCommand command =
+                CommandLine.populateCommand(
+                        new BackupCommand(), "--url=https://r1.example", "--timeout=1s", "saved");
+        PartitionsBackup backup = new PartitionsBackup(command, directory, Optional.empty());
+        assertThat(backup.callsTo("https://r2.example", "g-1").url())
+                .hasToString("https://r2.example/groups/g-1");
+        assertThatIOException()
+                .isThrownBy(() -> backup.callsTo("https://127.0.0.1:1", "g-1"))
+                .withMessageContaining("only on its own machine");
+        assertThatIOException()
+                .isThrownBy(() -> backup.callsTo("http://r2.example", "g-1"))
+                .withMessageContaining("does not use TLS");
     }
 
     @Test

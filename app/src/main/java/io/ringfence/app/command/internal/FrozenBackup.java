@@ -1,5 +1,6 @@
-package io.ringfence.app.command.support;
+package io.ringfence.app.command.internal;
 
+import io.ringfence.app.command.support.BackupSet;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.snapshot.BackupRecords;
 import io.ringfence.protocol.effects.EventId;

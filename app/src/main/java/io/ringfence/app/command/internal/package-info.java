@@ -1,0 +1,2 @@
+/** What commands of several packages share, and is not API. */
+package io.ringfence.app.command.internal;
