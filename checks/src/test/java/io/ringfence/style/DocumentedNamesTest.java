@@ -153,9 +153,13 @@ class DocumentedNamesTest {
     @Test
     void everyWarningAndErrorCanBeLookedUp() {
         List<String> documented = documentedLogMessages();
-        assertThat(found("\\.(?:warn|error)\\(\\s*\"([^\"]*[a-zA-Z][^\"]*)\"", product()))
+        assertThat(found("\\.(?:warn|warning|error)\\(\\s*\"([^\"]*[a-zA-Z][^\"]*)\"", product()))
                 .hasSizeGreaterThan(50)
                 .allMatch(message -> documented.stream().anyMatch(message::contains));
+        assertThat(found("\\b(?:report|then)\\(\\s*\"([^\"]+)\"", classes("SnapshotChunks")))
+                .as("the operations whose failures SnapshotChunks logs")
+                .contains("removing snapshots")
+                .isSubsetOf(documented);
     }
 
     private static List<String> documentedLogMessages() {
