@@ -446,7 +446,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
      * Completes when the host has stopped by itself, so that the application can exit: with {@code
      * END} if its last replica was removed from its group, or its actor system was terminated, and
      * with {@code FAIL} if it needs an operator. The log says why. {@link #close} does not complete
-     * it.
+     * it. With {@code ringfence.actor-system = guest}, a removed or failed replica does not
+     * complete it either, because the actor system keeps running.
      */
     public CompletionStage<Afterwards> whenEnded() {
         return ended.copy();

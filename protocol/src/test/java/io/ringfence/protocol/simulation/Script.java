@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 
 /**
  * A data-driven interaction test, like etcd's. Each stanza has commands, then {@code ----}, then
- * the exact output; {@code docs/internals/testing.md} lists the commands.
+ * the exact output; {@code protocol/testdata/README.md} lists the commands.
  */
 final class Script {
     private static final Pattern LEADER_NAME = Pattern.compile("\\br\\d+-[0-9a-z]{6,}\\b");
