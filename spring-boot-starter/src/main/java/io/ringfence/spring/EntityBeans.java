@@ -65,8 +65,7 @@ record EntityBeans(MachineBeans machines) {
                             + bean
                             + " with its own class, so that its EntityClient has its types");
         }
-        return ResolvableType.forClassWithGenerics(
-                EntityClient.class, types[0], types[1], types[3]);
+        return ClientTypes.of(EntityClient.class, types[0], types[1], types[3]);
     }
 
     @SuppressWarnings("unchecked") // getClass drops the type arguments

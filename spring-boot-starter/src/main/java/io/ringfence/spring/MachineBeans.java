@@ -115,8 +115,7 @@ record MachineBeans(ConfigurableListableBeanFactory beans) {
     private static ResolvableType clientType(Class<?> client, ResolvableType machine) {
         boolean sourced = EventSourced.class.isAssignableFrom(machine.toClass());
         ResolvableType declared = machine.as(sourced ? EventSourced.class : StateMachine.class);
-        return ResolvableType.forClassWithGenerics(
-                client, declared.getGeneric(1), declared.getGeneric(sourced ? 3 : 2));
+        return ClientTypes.of(client, declared.getGeneric(1), declared.getGeneric(sourced ? 3 : 2));
     }
 
     /** With the type arguments that a bean's method declares. */

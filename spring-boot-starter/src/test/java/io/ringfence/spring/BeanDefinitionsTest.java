@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.HostedGroup;
 import io.ringfence.api.EventSourced;
 import io.ringfence.entity.Entity;
+import io.ringfence.entity.EntityClient;
 import io.ringfence.spring.StarterTest.Guests;
 import io.ringfence.spring.StarterTest.Orders;
 import io.ringfence.spring.StarterTest.Total;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.generate.ClassNameGenerator;
@@ -24,6 +27,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.context.aot.ApplicationContextAotGenerator;
+import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import org.springframework.javapoet.ClassName;
 
@@ -74,6 +78,12 @@ class BeanDefinitionsTest {
         }
     }
 
+    /** Kotlin writes these wildcards in a supertype, but not where the client is injected. */
+    interface Lines
+            extends Entity<Map<String, ? extends List<? extends Number>>, Long, Long, Long> {}
+
+    interface Search extends EventSourced<Long, Long, Long, List<? extends Number>> {}
+
     private static void assertRefused(ApplicationContextRunner application, String why) {
         application.run(failed -> assertThat(failed).getFailure().hasMessageContaining(why));
     }
@@ -84,6 +94,37 @@ class BeanDefinitionsTest {
                         ResolvableType.forClassWithGenerics(HostedGroup.class, command, reply),
                         true,
                         false);
+    }
+
+    private String[] clients(ParameterizedTypeReference<?> type) {
+        return context.getBeanFactory()
+                .getBeanNamesForType(ResolvableType.forType(type), true, false);
+    }
+
+    @Test
+    void aClientIsFoundWithAndWithoutTheWildcardsOfItsTypes() {
+        var lines =
+                new ParameterizedTypeReference<
+                        EntityClient<Map<String, List<Number>>, Long, Long>>() {};
+        var declaredLines =
+                new ParameterizedTypeReference<
+                        EntityClient<
+                                Map<String, ? extends List<? extends Number>>, Long, Long>>() {};
+        var search = new ParameterizedTypeReference<HostedGroup<Long, List<Number>>>() {};
+        var declaredSearch =
+                new ParameterizedTypeReference<HostedGroup<Long, List<? extends Number>>>() {};
+        var other = new ParameterizedTypeReference<HostedGroup<Long, List<String>>>() {};
+        context.register(Plain.class);
+        context.registerBean("lines", Lines.class);
+        context.registerBean("search", Search.class);
+
+        context.refreshForAotProcessing(new RuntimeHints());
+
+        assertThat(clients(declaredLines)).containsExactly("linesEntities");
+        assertThat(clients(declaredSearch)).containsExactly("searchGroup");
+        assertThat(clients(lines)).containsExactly("linesEntities");
+        assertThat(clients(search)).containsExactly("searchGroup");
+        assertThat(clients(other)).isEmpty();
     }
 
     @Test
