@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.Entity;
 import java.io.IOException;
@@ -132,6 +134,53 @@ class EntityHistoryTest {
         assertFails(
                 new Cards.OtherKeys(), "was for the entity \"card/Card", "is now for \"card/card");
         assertFails(new Cards.WithoutOwner(), "card:State.owner", "cannot be retired");
+    }
+
+    /** The state is also the event. */
+    private abstract static class Replaced<S> implements Entity<S, Cards.Load, S, Long> {
+        @Override
+        public String name() {
+            return "card";
+        }
+
+        @Override
+        public String key(Cards.Load command) {
+            return command.card();
+        }
+
+        @Override
+        public Decision<S, Long> decide(S state, Context context, Cards.Load command) {
+            return Decision.persist(state, 0L);
+        }
+
+        @Override
+        public S apply(S state, S event) {
+            return event;
+        }
+    }
+
+    @Test
+    void retiringIsNotAdvisedForAFieldOfBothAnEventAndTheState() {
+        var history = new HistoryFolder(folder.resolve("shared"), true);
+        var first =
+                new Replaced<Cards.First.State>() {
+                    @Override
+                    public Cards.First.State empty() {
+                        return new Cards.First.State("ann", 1);
+                    }
+                };
+        var second =
+                new Replaced<Cards.WithoutOwner.State>() {
+                    @Override
+                    public Cards.WithoutOwner.State empty() {
+                        return new Cards.WithoutOwner.State(1);
+                    }
+                };
+        check(first).history(history).run();
+
+        assertThatThrownBy(check(second).history(history)::run)
+                .hasMessageContainingAll("card:State.owner", "cannot be retired")
+                .hasMessageNotContaining("in retired()");
     }
 
     @Test

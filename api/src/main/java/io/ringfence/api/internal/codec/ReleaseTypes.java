@@ -127,10 +127,13 @@ public final class ReleaseTypes {
     /** Why this release must not run in a group with that shape: a sentence for each name. */
     public List<String> refusals(TypeShape stored) {
         if (shape.hasTypesOf(stored)) return lostDefaults(stored).toList();
+        var gaps = TypeComparison.of(stored, shape).gaps();
+        // A class of the state may also be part of a command or an event.
+        List<String> permanent = gaps.stream().filter(this::isPermanent).map(Gap::name).toList();
         Stream<String> unreadable =
-                TypeComparison.of(stored, shape).gaps().stream()
+                gaps.stream()
                         .filter(gap -> isPermanent(gap) || !retired.contains(gap.name()))
-                        .map(this::refusal);
+                        .map(gap -> refusal(gap, permanent.contains(gap.name())));
         return Stream.of(unreadable, unusableAdditions(stored), lostDefaults(stored))
                 .flatMap(all -> all)
                 .distinct()
@@ -167,14 +170,14 @@ public final class ReleaseTypes {
         return walk.isOfEntities() && gap.role().equals(STATE);
     }
 
-    private String refusal(Gap gap) {
+    private String refusal(Gap gap, boolean permanent) {
         if (gap.isOfEntity()) {
             return gap.subject()
                     + " was removed or renamed: keep a kind with that name() in the group, because"
                     + " idle entities may have it";
         }
         String retire =
-                isPermanent(gap)
+                permanent
                         ? ". It cannot be retired, because an idle entity may contain it"
                         : ". If no stored data contains it any more, list \""
                                 + gap.name()
