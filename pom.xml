@@ -39,6 +39,8 @@
         <tests.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Xmn256m -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.jvm>
         <!-- Tests copy their databases from a template in this directory. -->
         <tests.postgres>${maven.multiModuleProjectDirectory}/target/postgres</tests.postgres>
+        <!-- The directory for test reports. With one for all modules, .ci/release resumes from them. -->
+        <tests.reports>${project.build.directory}</tests.reports>
         <!-- Tags of the *Test classes to run, where empty means all, and of those to leave out. -->
         <tests/>
         <tests.excluded>ci,release</tests.excluded>
@@ -317,6 +319,7 @@
                     <version>3.5.6</version>
                     <configuration>
                         <argLine>-Dfile.encoding=UTF-8 ${tests.jvm}</argLine>
+                        <reportsDirectory>${tests.reports}/surefire-reports</reportsDirectory>
                         <systemPropertyVariables>
                             <ringfence.embedded-postgres.template-directory>${tests.postgres}</ringfence.embedded-postgres.template-directory>
                             <!-- Each TLS context encrypts its key in memory, by default in 10,000 rounds. -->
@@ -332,6 +335,7 @@
                     <version>3.5.6</version>
                     <configuration>
                         <argLine>-Dfile.encoding=UTF-8 ${tests.jvm}</argLine>
+                        <reportsDirectory>${tests.reports}/failsafe-reports</reportsDirectory>
                         <systemPropertyVariables>
                             <ringfence.embedded-postgres.template-directory>${tests.postgres}</ringfence.embedded-postgres.template-directory>
                         </systemPropertyVariables>

@@ -10,20 +10,14 @@ say() {
     echo "ci: $*"
 }
 
-tools=$root/target/tools
-PATH=$PATH:$tools/usr/bin
+# Fails the whole run at its end, for this reason.
+fail() {
+    say "FAILED: $*" | tee -a "$summary"
+    result=1
+    return 1
+}
 
-# Unpacks promtool from the system's package sources, and installs nothing. Older systems have it in prometheus.
-provide_promtool() (
-    command -v promtool >/dev/null && exit
-    mkdir -p "$tools/lists/partial" && cd "$tools" || exit
-    apt=(apt-get -q -o Dir::State::Lists="$tools/lists" -o Dir::Cache="$tools" -o APT::Sandbox::User="$(id -un)")
-    {
-        "${apt[@]}" update
-        "${apt[@]}" download promtool || "${apt[@]}" download prometheus
-        dpkg-deb --fsys-tarfile prom*.deb | tar -x ./usr/bin/promtool
-    } >log 2>&1 || say "promtool cannot be fetched (see $tools/log), so AlertRulesTest will fail" | tee -a "$summary"
-)
+. .ci/programs.sh
 
 # Their ids, one a line: what bears our mark, and what runs our jar or a database below this checkout.
 ours() {
@@ -48,11 +42,11 @@ command_of() {
     tr '\0' ' ' 2>/dev/null <"/proc/$1/cmdline" || ps -o command= -p "$1"
 }
 
-# What Maven's reports name as failed, a line each.
-failed() {
-    find . -path '*/target/*-reports/TEST-*.xml' -newer "$begin" -exec awk '
+# tests_with OUTCOMES ARGUMENT_OF_FIND...: the tests that have such an outcome in Maven's reports, a line each.
+tests_with() {
+    find "${@:2}" -path '*/target/*-reports/TEST-*.xml' -exec awk -v outcomes="$1" '
         /<testcase / { test = $0 }
-        /<(failure|error)[ >]/ {
+        $0 ~ "<(" outcomes ")[ />]" {
             match(test, / name="[^"]*"/); name = substr(test, RSTART + 7, RLENGTH - 8)
             match(test, / classname="[^"]*"/); type = substr(test, RSTART + 12, RLENGTH - 13)
             told = match($0, / message="[^"]*/) ? substr($0, RSTART + 10, RLENGTH - 10) : ""
@@ -60,7 +54,7 @@ failed() {
             gsub(/&quot;/, "\"", told)
             gsub(/&lt;/, "<", told)
             gsub(/&gt;/, ">", told)
-            print "ci:   " type ": " name ": " substr(told, 1, 600)
+            print "ci:   " type ": " name ": " (/<skipped/ ? "skipped " : "") substr(told, 1, 600)
         }' {} +
 }
 
@@ -91,7 +85,7 @@ maven() {
     env "$mark" mvn -B -ntp "$@" </dev/null
     code=$?
     if [ "$code" -ne 0 ]; then
-        { say "FAILED:"; failed; } | tee -a "$summary"
+        { say "FAILED:"; tests_with 'failure|error' . -newer "$begin"; } | tee -a "$summary"
     fi
     say "$command: exited with $code after $((SECONDS - begun)) s" | tee -a "$summary"
 

@@ -31,17 +31,17 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Run by hand only ({@code docs/internals/benchmarks.md}). Writes many values of 100 bytes to
- * 10,000 keys in a group of one replica, and prints the size of its database meanwhile.
+ * Writes many values of 100 bytes to 10,000 keys in a group of one replica, and prints the size of
+ * its database meanwhile.
  */
-@EnabledIfSystemProperty(named = "history.writes", matches = "\\d+")
+@Tag("release")
 class LongHistoryTest {
-    private static final long WRITES = Long.getLong("history.writes", 0);
+    private static final long WRITES = Long.getLong("history.writes", 5_000_000);
     private static final int KEYS = 10_000;
     private static final int OUTSTANDING = Integer.getInteger("history.outstanding", 200);
     private static final int LOOKS = 20;
