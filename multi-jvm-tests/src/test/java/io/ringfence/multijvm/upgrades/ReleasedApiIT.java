@@ -47,7 +47,8 @@ class ReleasedApiIT {
     void theReleasedApiIsSourceAndBinaryCompatible() throws IOException {
         assertThat(jars(released().root()))
                 .as("the release's jars; if one is missing, delete %s", released().root())
-                .anyMatch(jar -> jar.toString().contains("ringfence-spring-boot-starter"));
+                .anyMatch(jar -> jar.toString().contains("ringfence-spring-boot-starter"))
+                .anyMatch(jar -> jar.toString().contains("ringfence-testkit"));
         assertThat(incompatibilities(released().root(), TODAY)).isEmpty();
     }
 
@@ -55,7 +56,7 @@ class ReleasedApiIT {
     void removedTypesAndMethodsAreReported() throws IOException {
         assertThat(incompatibilities(TODAY, released().root()))
                 .contains("io.ringfence.PartitionStatus", "retired()")
-                .contains("io.ringfence.api.", "io.ringfence.app.");
+                .contains("io.ringfence.api.", "io.ringfence.app.", "io.ringfence.testkit.");
     }
 
     /** The report of japicmp on the incompatible classes; empty if there are none. */

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 
 /** The shape of a node's HTTP response: its status, headers and fields, without the values. */
 final class ResponseShape {
-    private static final Path REQUESTS = Path.of("src/test/resources/released/http.txt");
+    private static final Path REQUESTS = Path.of("src/test/resources/released");
     private static final Duration ANSWER = Duration.ofSeconds(20);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -39,15 +39,16 @@ final class ResponseShape {
     }
 
     /**
-     * The shape of a node's response to each request that the release accepted.
+     * The shape of a node's response to each request in that file.
      *
      * <p>A line has the method and the target, headers as {@code NAME=VALUE}, and a body.
      */
-    static Map<String, Set<String>> all(Node node) throws IOException, InterruptedException {
+    static Map<String, Set<String>> all(Node node, String file)
+            throws IOException, InterruptedException {
         Map<String, Set<String>> answers = new LinkedHashMap<>();
         HttpClient http = HttpClient.newHttpClient();
         int number = 0;
-        for (String line : Files.readAllLines(REQUESTS)) {
+        for (String line : Files.readAllLines(REQUESTS.resolve(file))) {
             HttpRequest request = request(node, line.replace("NODE", node.replica()));
             HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
             answers.put(++number + " " + line, new ResponseShape(response).parts);

@@ -150,7 +150,7 @@ class RollingUpgradeIT {
                 awaitSnapshot(cluster, "r1");
                 ReleasedBuild.leadAfterStepDowns(cluster, "r1");
                 load.awaitMore(50, OUTCOMES);
-                assertAnswersOfTheRelease(cluster.node("r2"), cluster.node("r1"));
+                assertAnswersOfTheRelease(cluster.node("r2"), cluster.node("r1"), "http.txt");
                 assertNoMembersChange(cluster);
 
                 cluster.stop("r2");
@@ -194,6 +194,19 @@ class RollingUpgradeIT {
         }
     }
 
+    @Test
+    @Tag("release")
+    void theRoutesAndFieldsOfTheLastReleaseStay() throws Exception {
+        try (TestCluster older = TestCluster.prepare(ClusterPlan.one("routes-older"));
+                TestCluster newer = TestCluster.start(ClusterPlan.one("routes-newer"))) {
+            released().start(older, older.node("r1"));
+            older.awaitConverged(TestCluster.FORMING);
+            for (String requests : List.of("http.txt", "http-later.txt")) {
+                assertAnswersOfTheRelease(older.node("r1"), newer.node("r1"), requests);
+            }
+        }
+    }
+
     /** M19: whichever node leads, an older version would not know the new voters. */
     private static void assertNoMembersChange(TestCluster cluster) {
         NodeClient today = cluster.node("r1").client();
@@ -213,9 +226,10 @@ class RollingUpgradeIT {
                                 .isPresent());
     }
 
-    private static void assertAnswersOfTheRelease(Node older, Node newer) throws Exception {
-        Map<String, Set<String>> now = ResponseShape.all(newer);
-        ResponseShape.all(older)
+    private static void assertAnswersOfTheRelease(Node older, Node newer, String requests)
+            throws Exception {
+        Map<String, Set<String>> now = ResponseShape.all(newer, requests);
+        ResponseShape.all(older, requests)
                 .forEach(
                         (request, parts) ->
                                 assertThat(now.get(request)).as(request).containsAll(parts));
