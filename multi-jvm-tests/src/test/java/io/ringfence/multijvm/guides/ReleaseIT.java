@@ -1,7 +1,6 @@
 package io.ringfence.multijvm.guides;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringfence.multijvm.harness.BuildsAhead;
 import io.ringfence.multijvm.harness.Ports;
@@ -56,20 +55,28 @@ class ReleaseIT {
         if (made) return;
         TestCluster.delete(RELEASED);
         Files.createDirectories(RELEASED);
+        release("", "repository");
+        made = true;
+    }
+
+    /** Signs with a new key, whose public part is saved beside the repository. */
+    private static void release(String options, String repository) throws IOException {
         // The path of gpg's socket has to be short.
         Path keys = Files.createTempDirectory("keys");
         String env = "env GNUPGHOME='%s' MAVEN_OPTS=-Xmx1g ".formatted(keys);
         try {
             run(env + "gpg --batch --passphrase '' --quick-gen-key test@example.org ed25519");
-            run(env + "gpg --output key.gpg --export");
-            String release = "../../../scripts/release %s %s repository -Dmaven.repo.local='%s'";
+            run(env + "gpg --output " + repository + ".gpg --export");
+            String release = "../../../scripts/release %s %s %s %s -Dmaven.repo.local='%s'";
             String libraries = System.getProperty("localRepository");
-            run(BuildsAhead.WHEN_IDLE + env + release.formatted(VERSION, SOURCES, libraries));
+            run(
+                    BuildsAhead.WHEN_IDLE
+                            + env
+                            + release.formatted(options, VERSION, SOURCES, repository, libraries));
         } finally {
             run(env + "gpgconf --kill all");
             run("rm -rf '" + keys + "'");
         }
-        made = true;
     }
 
     private static void run(String command) {
@@ -112,7 +119,7 @@ class ReleaseIT {
             assertThat(artifact)
                     .hasDigest("SHA-1", Files.readString(Path.of(artifact + ".sha1")))
                     .hasDigest("MD5", Files.readString(Path.of(artifact + ".md5")));
-            run("gpgv --keyring ./key.gpg '%s.asc' '%<s'".formatted(artifact));
+            run("gpgv --keyring ./repository.gpg '%s.asc' '%<s'".formatted(artifact));
         }
         for (String module : JARS) {
             assertThat(file(module, ".pom"))
@@ -140,6 +147,22 @@ class ReleaseIT {
                 .extracting(group -> group.group(1))
                 .contains("com.typesafe.akka")
                 .allMatch(group -> group.matches("io.ringfence|org.scala-lang|.*[.]akka.*"));
+    }
+
+    @Test
+    void theTreeForPekkoIsReleasedUnderAnotherGroupId() throws IOException {
+        release("--pekko --group org.example", "other");
+
+        for (Path artifact : artifacts()) {
+            Path name = RELEASED.resolve("repository/io/ringfence").relativize(artifact);
+            Path other = RELEASED.resolve("other/org/example/pekko").resolve(name);
+            run("gpgv --keyring ./other.gpg '%s.asc' '%<s'".formatted(other));
+            if (name.toString().endsWith(".pom")) {
+                assertThat(other)
+                        .content()
+                        .doesNotContain("<groupId>io.ringfence", "<groupId>com.typesafe.akka");
+            }
+        }
     }
 
     private void copyTheExample(String boot) throws IOException {
@@ -175,8 +198,6 @@ class ReleaseIT {
 
     @Test
     void gradleBuildsTheSameApplication() throws IOException {
-        boolean there = Terminal.run("sh -c 'command -v gradle'", project, "which").exitCode() == 0;
-        assumeTrue(there, "no gradle on the PATH");
         copyTheExample("");
         String gradle = "gradle --no-daemon -Dmaven.repo.local='%s' installDist";
         Terminal.run(gradle.formatted(RELEASED.resolve("repository")), project, "build")
