@@ -8,6 +8,9 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.http.OperatorHttp;
+import io.ringfence.outbox.DeliveryPolicy;
+import io.ringfence.outbox.Outbox;
+import io.ringfence.outbox.Published;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,6 +19,7 @@ import java.lang.management.MemoryMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -54,11 +58,18 @@ public final class LedgerNode {
      *     the initial nodes
      */
     public static void main(String[] arguments) throws InterruptedException, IOException {
+        Ledger machine = new Ledger();
         var group =
-                Group.of("ledger", new Ledger())
+                Group.of("ledger", machine)
                         .withPartitions(Integer.parseInt(arguments[2]))
                         .withVoters(arguments[3].split(",", -1));
-        var host = ReplicaSetup.of(group, Path.of(arguments[0])).start();
+        Outbox<Ledger.Event, Command> credits =
+                Outbox.each(
+                        Ledger.CREDITS,
+                        DeliveryPolicy.DEFAULT.withAttempts(1),
+                        LedgerNode::deliver);
+        var host =
+                ReplicaSetup.of(group, Path.of(arguments[0])).withOutbox(machine, credits).start();
         OperatorHttp.start(host, "127.0.0.1", Integer.parseInt(arguments[1]));
         LedgerNode node = new LedgerNode(host.partitioned(group));
         BufferedReader in =
@@ -67,6 +78,12 @@ public final class LedgerNode {
             String[] words = line.split(" ", -1);
             System.out.println(words[0] + " " + node.respond(words));
         }
+    }
+
+    private static Optional<Command> deliver(Published<Ledger.Event> credit) throws IOException {
+        System.out.println("attempted " + credit);
+        if (Boolean.getBoolean("ledger.broken")) throw new IOException("the receiver is broken");
+        return Optional.empty();
     }
 
     private Object respond(String[] words) throws InterruptedException {

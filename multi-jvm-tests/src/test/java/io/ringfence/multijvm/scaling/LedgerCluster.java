@@ -222,14 +222,19 @@ final class LedgerCluster implements AutoCloseable {
 
     /** Waits until no transfer is in flight. */
     Totals awaitExact() {
+        return awaitExact(0);
+    }
+
+    /** The same while that many transfers of one cent are parked. */
+    Totals awaitExact(int parked) {
         cluster.await(
                 "all transfers have arrived",
                 () -> {
                     Totals now = totals();
-                    return now.received() >= now.sent();
+                    return now.received() + parked >= now.sent();
                 });
         Totals totals = totals();
-        assertThat(totals).isEqualTo(Totals.after(totals.sent()));
+        assertThat(totals).isEqualTo(new Totals(-parked, totals.sent(), totals.sent() - parked, 0));
         return totals;
     }
 

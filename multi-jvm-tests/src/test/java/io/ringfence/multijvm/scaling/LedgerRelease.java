@@ -11,7 +11,15 @@ import java.util.Map;
 
 /** A release of {@link io.ringfence.Ledger}, as the changes to its source. */
 record LedgerRelease(String name, Map<String, String> changes) {
-    static final LedgerRelease FIRST = new LedgerRelease("first", Map.of());
+    /** Is broken by a system property, and publishes the credits of accounts that start with y. */
+    static final LedgerRelease FIRST =
+            new LedgerRelease(
+                    "first",
+                    Map.of(
+                            "boolean broken;",
+                            "boolean broken = Boolean.getBoolean(\"ledger.broken\");",
+                            "return publishes",
+                            "return c.account().startsWith(\"y\")"));
 
     /** Removes a field from the event of a note. */
     static final LedgerRelease WITHOUT_TEXT =

@@ -4,6 +4,7 @@ import static io.ringfence.multijvm.scaling.LedgerCluster.items;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.Ledger;
 import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.BuildsAhead;
@@ -21,18 +22,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
  * Four nodes with partitions are upgraded from the last release, while each of them sends
- * transfers. {@code ActivationTest} rolls out a release of the application.
+ * transfers. The earlier build leaves waiting messages, parked messages and dead letters. {@code
+ * ActivationTest} rolls out a release of the application.
  */
 class PartitionedReleasesIT {
     private static final int PARTITIONS = 4;
     private static final int FORMAT_BEFORE_SHAPES = 3;
     private static final int FORMAT = 4;
+
+    private static final String BROKEN = "-Dledger.broken=true";
+    private static final String PARKED = "messages.parked";
 
     /** What each node has to transfer before a rollout goes on. */
     private static final int TRANSFERS = 2;
@@ -49,6 +56,7 @@ class PartitionedReleasesIT {
 
     private final Set<Node> transferring = new LinkedHashSet<>();
     private long transfers;
+    private int parked;
 
     @BuildsAhead.Build
     static ReleasedBuild released() throws IOException {
@@ -63,7 +71,7 @@ class PartitionedReleasesIT {
     @Test
     @DisplayName(
             "E12 E13 a group learns its first shape, and refuses a release without a field: no"
-                    + " transfer fails")
+                    + " transfer fails, and no dead letter is lost")
     void noReleaseStopsATransfer() throws IOException {
         Path earlierJar = released().jar();
         Path jar = NodeProcess.jar();
@@ -72,15 +80,79 @@ class PartitionedReleasesIT {
         Application withoutText = ledger.release(jar, LedgerRelease.WITHOUT_TEXT.compile(jar));
         String template = NodeProcess.databaseTemplate();
         try {
-            cluster.nodes().forEach(node -> cluster.start(node.replica(), earlier, template));
+            cluster.nodes()
+                    .forEach(node -> cluster.start(node.replica(), earlier, template, BROKEN));
             pause("the earlier build runs");
             findAccounts();
+            leaveDeadLetters();
+            snapshot();
+            leaveDeadLetters();
+            Set<String> givenUp = attempts();
             upgradeRingfence(first);
+            retryDeadLetters(givenUp);
             assertRefused("r4", withoutText);
             assertNothingWasLost();
         } catch (RuntimeException | AssertionError e) {
             throw cluster.withLogs(e);
         }
+    }
+
+    /** Parks one more message, and gives up one more event. */
+    private void leaveDeadLetters() {
+        parked++;
+        send(accounts.get(0), "x" + parked);
+        send(accounts.get(0), "y" + parked);
+        awaitDeadLetters(parked);
+    }
+
+    private void snapshot() {
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            request(hostOf(partition), "POST", "/groups/ledger-" + partition + "/v1/snapshot");
+        }
+    }
+
+    /** An event is delivered with the key, the time and the content that it had before. */
+    private void retryDeadLetters(Set<String> givenUp) {
+        awaitDeadLetters(parked);
+        assertThat(attempts()).isEmpty();
+        for (String outbox : List.of(PARKED, Ledger.CREDITS)) {
+            request(
+                    ledger.first(),
+                    "POST",
+                    "/v1/outboxes/" + outbox + "/dead-letters/retry?all=true");
+        }
+        cluster.await("the events are delivered", () -> attempts().size() >= parked);
+        assertThat(attempts()).isEqualTo(givenUp);
+        awaitDeadLetters(0);
+    }
+
+    /** The events that the running processes have tried to deliver. */
+    private Set<String> attempts() {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.process().output().stream())
+                .filter(line -> line.startsWith("attempted "))
+                .collect(Collectors.toSet());
+    }
+
+    private void awaitDeadLetters(int count) {
+        cluster.await(
+                "both outboxes have " + count + " dead letters",
+                () -> deadLetters(PARKED) == count && deadLetters(Ledger.CREDITS) == count);
+    }
+
+    /** The earlier build has no route for the outboxes of all partitions. */
+    private int deadLetters(String outbox) {
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(
+                        partition ->
+                                request(
+                                        hostOf(partition),
+                                        "GET",
+                                        "/groups/ledger-" + partition + "/v1/outboxes"))
+                .flatMap(response -> items(response.path("outboxes")).stream())
+                .filter(each -> each.path("name").asText().equals(outbox))
+                .mapToInt(each -> each.path("deadLetters").asInt())
+                .sum();
     }
 
     /** While two nodes are down, messages wait, and pass from an earlier leader to a later one. */
@@ -93,7 +165,7 @@ class PartitionedReleasesIT {
         stop("r4");
         int sender = partitionsOn("r1", "r2").get(0);
         lead("r2", sender);
-        for (int receiver : unserved) send(sender, receiver);
+        for (int receiver : unserved) send(accounts.get(sender), accounts.get(receiver));
         lead("r1", sender);
         cluster.await(
                 "messages wait at the upgraded leader",
@@ -155,12 +227,16 @@ class PartitionedReleasesIT {
                     () -> node.get("/health/ready").path("ready").asBoolean());
         }
         cluster.await(
-                "the group is healthy",
-                () -> ledger.placement().at("/health/state").asText().equals("healthy"));
+                "all replicas are sound",
+                () ->
+                        ledger.placement()
+                                .at("/health/summary")
+                                .asText()
+                                .contains("any 1 node may fail"));
         cluster.nodes().forEach(this::startTransfers);
         awaitTransfers();
         cluster.nodes().forEach(this::haltTransfers);
-        assertThat(ledger.awaitExact().sent()).isEqualTo(transfers);
+        assertThat(ledger.awaitExact(parked).sent()).isEqualTo(transfers);
         Report.line("%s, after %d transfers", step, transfers);
         cluster.nodes().forEach(this::startTransfers);
     }
@@ -188,12 +264,8 @@ class PartitionedReleasesIT {
         transfers += outcomes[0];
     }
 
-    private void send(int sender, int receiver) {
-        assertThat(
-                        ledger.first()
-                                .process()
-                                .ask("send", accounts.get(sender), accounts.get(receiver)))
-                .startsWith("Done");
+    private void send(String from, String to) {
+        assertThat(ledger.first().process().ask("send", from, to)).startsWith("Done");
         transfers++;
     }
 
@@ -237,11 +309,20 @@ class PartitionedReleasesIT {
                 .toList();
     }
 
+    private Node hostOf(int partition) {
+        return cluster.node(
+                get("/v1/partitions").at("/partitions/" + partition + "/nodes/0").asText());
+    }
+
     private JsonNode row(int partition) {
         return ledger.placement().path("partitions").path(partition);
     }
 
     private JsonNode get(String route) {
-        return Await.done(route, () -> ledger.first().client().raw("GET", route, new byte[0]));
+        return request(ledger.first(), "GET", route);
+    }
+
+    private static JsonNode request(Node node, String method, String route) {
+        return Await.done(route, () -> node.client().raw(method, route, new byte[0]));
     }
 }
