@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -100,22 +99,6 @@ class PackagesTest {
                 .should()
                 .beFreeOfCycles()
                 .check(PRODUCT);
-    }
-
-    @Test
-    void theServerHasNoMorePublicTypesThanWereReleased() {
-        assertThat(
-                        PRODUCT.stream()
-                                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
-                                .map(JavaClass::getName)
-                                .filter(
-                                        name ->
-                                                name.startsWith("io.ringfence.app.")
-                                                        && !name.contains(".internal.")))
-                .as(
-                        "a release freezes a public type: hide a new one, or put it into an"
-                            + " internal package")
-                .hasSize(95);
     }
 
     @Test

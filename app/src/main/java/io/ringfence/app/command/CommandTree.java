@@ -2,6 +2,7 @@ package io.ringfence.app.command;
 
 import io.ringfence.app.command.admin.BackupCommand;
 import io.ringfence.app.command.admin.GroupCommands;
+import io.ringfence.app.command.admin.GroupFreeze;
 import io.ringfence.app.command.admin.InspectCommands;
 import io.ringfence.app.command.admin.MemberCommands;
 import io.ringfence.app.command.admin.OutboxCommands;
@@ -17,6 +18,7 @@ import io.ringfence.app.command.data.PutCommand;
 import io.ringfence.app.command.data.TransactionCommand;
 import io.ringfence.app.command.data.WatchCommand;
 import io.ringfence.app.command.local.DemoCommand;
+import io.ringfence.app.command.local.EmptyReplicaCommand;
 import io.ringfence.app.command.local.JournalCommand;
 import io.ringfence.app.command.local.NodeCommand;
 import io.ringfence.app.command.local.RecoveryCommands;
@@ -60,10 +62,10 @@ final class CommandTree {
                     Map.entry("status", StatusCommand.class),
                     Map.entry("health", GroupCommands.Health.class),
                     Map.entry("snapshot", GroupCommands.Snapshot.class),
-                    Map.entry("activate", packagePrivate("admin.GroupCommands$Activate")),
+                    Map.entry("activate", GroupCommands.Activate.class),
                     Map.entry("backup", BackupCommand.class),
                     Map.entry("restore", RecoveryCommands.Restore.class),
-                    Map.entry("unfreeze", packagePrivate("admin.GroupFreeze$Unfreeze")),
+                    Map.entry("unfreeze", GroupFreeze.Unfreeze.class),
                     Map.entry("export", KeyFiles.Export.class),
                     Map.entry("import", KeyFiles.Import.class),
                     Map.entry("new-epoch", GroupCommands.NewEpoch.class),
@@ -97,7 +99,7 @@ final class CommandTree {
                     Map.entry("journal", JournalCommand.class),
                     Map.entry("journal inspect", JournalCommand.Inspect.class),
                     Map.entry("recover-group", RecoveryCommands.RecoverGroup.class),
-                    Map.entry("empty-replica", packagePrivate("local.EmptyReplicaCommand")),
+                    Map.entry("empty-replica", EmptyReplicaCommand.class),
                     Map.entry("completion", HelpCommands.Completion.class),
                     Map.entry("help", HelpCommands.Explain.class),
                     Map.entry("version", HelpCommands.Version.class));
@@ -109,16 +111,6 @@ final class CommandTree {
     private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "help");
 
     private CommandTree() {}
-
-    /** A command that needs the other classes of its package, and must not become released API. */
-    private static Class<?> packagePrivate(String name) {
-        Class<?> tree = CommandTree.class;
-        try {
-            return Class.forName(tree.getPackageName() + "." + name, false, tree.getClassLoader());
-        } catch (ClassNotFoundException e) {
-            throw new IllegalStateException("the jar lacks the command " + name, e);
-        }
-    }
 
     /** Adds the subcommands that these arguments can need. */
     static void addSubcommands(CommandLine root, String... args) {

@@ -169,7 +169,7 @@ public final class GroupCommands {
                 "A group with ringfence.activation = manual waits for this. Afterwards no node can"
                         + " be rolled back. Exit code 1 if a node is down, or runs another release."
             })
-    static final class Activate extends ClientCommand {
+    public static final class Activate extends ClientCommand {
         @Override
         public Integer call() {
             JsonNode active =

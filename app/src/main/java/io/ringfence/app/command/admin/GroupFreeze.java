@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
  * Freezes a group of entities for {@code backup --freeze}, and waits for its messages and outboxes.
  * Closing undoes that freeze, unless the backup was saved.
  */
-final class GroupFreeze implements AutoCloseable {
+public final class GroupFreeze implements AutoCloseable {
     private static final String UNFREEZE = "/v1/partitions/unfreeze";
     private static final long POLL_MILLIS = 100;
     private static final int REASONS_MAX = 5;
@@ -35,7 +35,7 @@ final class GroupFreeze implements AutoCloseable {
                 "That backup then lacks the later writes. Never unfreeze a group once the restored"
                         + " one has started."
             })
-    static final class Unfreeze extends ClientCommand {
+    public static final class Unfreeze extends ClientCommand {
         @Override
         public Integer call() {
             return PartitionResults.of(this, client().request(UNFREEZE).as("POST"))

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
                 + " --yes, the command changes nothing, prints what it would delete, and ends with"
                 + " 1."
         })
-final class EmptyReplicaCommand extends LocalCommand {
+public final class EmptyReplicaCommand extends LocalCommand {
     private final Console console;
     private final LoadedSettings settings;
 
