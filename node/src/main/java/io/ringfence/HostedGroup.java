@@ -290,7 +290,8 @@ public final class HostedGroup<C, R> {
         boolean learns = serves && status.replicaRole() == ReplicaRole.LEARNER;
         return partitions
                 .get()
-                .readiness(serves, new Readiness(own.ready() || learns, own.reason()));
+                .readiness(serves, new Readiness(own.ready() || learns, own.reason()))
+                .withWarning(status);
     }
 
     private <T> CompletionStage<T> inTime(

@@ -16,15 +16,20 @@ public record Readiness(boolean ready, String reason) {
         if (state instanceof ServingState.NotServing s) return not(s.reason());
         if (state instanceof ServingState.Poisoned s) return not(s.cause());
         ServingState.Serving serving = (ServingState.Serving) state;
-        // A full node stays ready, so that clients can reach it and delete.
-        Optional<String> heap =
-                status.heap()
-                        .flatMap(h -> h.warning(status.replica()))
-                        .or(() -> status.process().flatMap(p -> p.diskWarning(status.replica())));
-        String serves = "serving in epoch " + serving.epoch() + heap.map("; "::concat).orElse("");
+        String serves = "serving in epoch " + serving.epoch();
         return notReadyReason(status, serving)
                 .map(Readiness::not)
-                .orElseGet(() -> new Readiness(true, serves));
+                .orElseGet(() -> new Readiness(true, serves).withWarning(status));
+    }
+
+    /** A full node stays ready, so that clients can reach it and delete. */
+    Readiness withWarning(ReplicaStatus status) {
+        return status.heap()
+                .flatMap(heap -> heap.warning(status.replica()))
+                .or(() -> status.process().flatMap(p -> p.diskWarning(status.replica())))
+                .filter(warning -> ready)
+                .map(warning -> new Readiness(true, reason + "; " + warning))
+                .orElse(this);
     }
 
     static Readiness not(String reason) {

@@ -35,6 +35,12 @@ class FullDiskTest {
                         .start()) {
             var orders = host.entities(Order.class);
             assume(host, 60 * MIB, HeapLevel.WARNING);
+            TestProbe.create(host.system())
+                    .awaitAssert(
+                            TIMEOUT,
+                            () ->
+                                    assertThat(join(host.readiness()).reason())
+                                            .contains("are ready", "running out of room"));
             join(orders.submit(new Order.Move("a", Order.Status.PLACED), TIMEOUT)).orElseThrow();
 
             assume(host, 45 * MIB, HeapLevel.FULL);
