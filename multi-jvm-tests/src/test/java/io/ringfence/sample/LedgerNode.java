@@ -32,6 +32,7 @@ import java.util.random.RandomGenerator;
 public final class LedgerNode {
     private static final Duration WITHIN = Duration.ofMinutes(4);
     private static final int ACCOUNTS = 40;
+    private static final String REPAIRED = "ledger.repaired";
 
     /** How long the clients keep their full pace after a test has asked for their progress. */
     private static final Duration FULL_PACE = Duration.ofSeconds(1);
@@ -82,7 +83,7 @@ public final class LedgerNode {
 
     private static Optional<Command> deliver(Published<Ledger.Event> credit) throws IOException {
         System.out.println("attempted " + credit);
-        if (Boolean.getBoolean("ledger.broken")) throw new IOException("the receiver is broken");
+        if (!Boolean.getBoolean(REPAIRED)) throw new IOException("the receiver is broken");
         return Optional.empty();
     }
 
@@ -95,6 +96,7 @@ public final class LedgerNode {
             case "done" -> progress();
             case "halt" -> halt();
             case "totals" -> totals();
+            case "repair" -> System.setProperty(REPAIRED, "true");
             case "heap" -> liveBytes();
             default -> throw new IllegalArgumentException(words[0]);
         };

@@ -11,13 +11,16 @@ import java.util.Map;
 
 /** A release of {@link io.ringfence.Ledger}, as the changes to its source. */
 record LedgerRelease(String name, Map<String, String> changes) {
-    /** Is broken by a system property, and publishes the credits of accounts that start with y. */
+    /**
+     * Is broken until its node is repaired, and publishes the credits of accounts that start with
+     * y.
+     */
     static final LedgerRelease FIRST =
             new LedgerRelease(
                     "first",
                     Map.of(
-                            "boolean broken;",
-                            "boolean broken = Boolean.getBoolean(\"ledger.broken\");",
+                            "if (broken",
+                            "if (!Boolean.getBoolean(\"ledger.repaired\")",
                             "return publishes",
                             "return c.account().startsWith(\"y\")"));
 

@@ -38,7 +38,6 @@ class PartitionedReleasesIT {
     private static final int FORMAT_BEFORE_SHAPES = 3;
     private static final int FORMAT = 4;
 
-    private static final String BROKEN = "-Dledger.broken=true";
     private static final String PARKED = "messages.parked";
 
     /** What each node has to transfer before a rollout goes on. */
@@ -80,8 +79,7 @@ class PartitionedReleasesIT {
         Application withoutText = ledger.release(jar, LedgerRelease.WITHOUT_TEXT.compile(jar));
         String template = NodeProcess.databaseTemplate();
         try {
-            cluster.nodes()
-                    .forEach(node -> cluster.start(node.replica(), earlier, template, BROKEN));
+            cluster.nodes().forEach(node -> cluster.start(node.replica(), earlier, template));
             pause("the earlier build runs");
             findAccounts();
             leaveDeadLetters();
@@ -115,6 +113,7 @@ class PartitionedReleasesIT {
     private void retryDeadLetters(Set<String> givenUp) {
         awaitDeadLetters(parked);
         assertThat(attempts()).isEmpty();
+        cluster.nodes().forEach(node -> node.process().ask("repair"));
         for (String outbox : List.of(PARKED, Ledger.CREDITS)) {
             request(
                     ledger.first(),
