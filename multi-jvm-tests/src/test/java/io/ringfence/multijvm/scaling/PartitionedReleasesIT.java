@@ -22,7 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -85,7 +84,7 @@ class PartitionedReleasesIT {
             leaveDeadLetters();
             snapshot();
             leaveDeadLetters();
-            Set<String> givenUp = attempts();
+            List<String> givenUp = attempts();
             upgradeRingfence(first);
             retryDeadLetters(givenUp);
             assertRefused("r4", withoutText);
@@ -110,9 +109,9 @@ class PartitionedReleasesIT {
     }
 
     /** An event is delivered with the key, the time and the content that it had before. */
-    private void retryDeadLetters(Set<String> givenUp) {
+    private void retryDeadLetters(List<String> givenUp) {
         awaitDeadLetters(parked);
-        assertThat(attempts()).isEmpty();
+        assertThat(attempts()).isEqualTo(givenUp);
         cluster.nodes().forEach(node -> node.process().ask("repair"));
         for (String outbox : List.of(PARKED, Ledger.CREDITS)) {
             request(
@@ -120,17 +119,20 @@ class PartitionedReleasesIT {
                     "POST",
                     "/v1/outboxes/" + outbox + "/dead-letters/retry?all=true");
         }
-        cluster.await("the events are delivered", () -> attempts().size() >= parked);
-        assertThat(attempts()).isEqualTo(givenUp);
+        cluster.await(
+                "the events are delivered", () -> attempts().size() >= givenUp.size() + parked);
+        List<String> later = new ArrayList<>(attempts());
+        givenUp.forEach(later::remove);
+        assertThat(later).hasSameElementsAs(givenUp);
         awaitDeadLetters(0);
     }
 
-    /** The events that the running processes have tried to deliver. */
-    private Set<String> attempts() {
+    /** Each attempt of any build to deliver an event. */
+    private List<String> attempts() {
         return cluster.nodes().stream()
                 .flatMap(node -> node.process().output().stream())
                 .filter(line -> line.startsWith("attempted "))
-                .collect(Collectors.toSet());
+                .toList();
     }
 
     private void awaitDeadLetters(int count) {
