@@ -75,7 +75,8 @@ record PartitionsRestore(
         console.out()
                 .printf(
                         "%s has %d of the %d partitions of the group %s, from the backup"
-                                + " %s.%nRestore that backup on each of %s, and then start them.%n",
+                            + " %s.%nRestore that backup on each of %s, and then start them. They"
+                            + " copy the other replicas from one another.%n",
                         table.replica(),
                         own.size(),
                         count,
