@@ -57,12 +57,15 @@ require() {
 
 # Prints the directory of a JDK with that major version.
 jdk() {
-    local release
+    local release default home=$tools/jdk-$1/lib/jvm
     for release in /usr/lib/jvm/*/release; do
         if grep -qs "^JAVA_VERSION=\"$1[.\"]" "$release" && [ -x "${release%/*}/bin/javac" ]; then
             echo "${release%/*}"
             return
         fi
     done
-    from_conda "jdk-$1" "openjdk=$1" >&2 && echo "$tools/jdk-$1/lib/jvm"
+    from_conda "jdk-$1" "openjdk=$1" >&2 || return
+    # Maven's mirror may have a certificate that only this system trusts. Conda's files are links into its cache.
+    default=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
+    rm -f "$home/lib/security/cacerts" && cp "$default/lib/security/cacerts" "$home/lib/security" && echo "$home"
 }
