@@ -24,6 +24,7 @@ import io.ringfence.http.Peers;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.replica.Event;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +90,14 @@ class ImportLawsTest {
                 .should()
                 .haveRawReturnType(
                         assignableTo(CompletionStage.class).or(assignableTo(Future.class)))
+                .check(PRODUCT);
+    }
+
+    /** An application may block that pool: on JDK 25 with two CPUs it has one thread. */
+    @Test
+    void nothingIsSubmittedToTheCommonPool() {
+        noClasses()
+                .should(accessTargetWhere(describe("no executor is given", this::omitsExecutor)))
                 .check(PRODUCT);
     }
 
@@ -159,6 +168,14 @@ class ImportLawsTest {
         return type.getSimpleName().matches("(Replica|Leader)(Rules|Decision)")
                 || type.getMethods().stream()
                         .anyMatch(m -> m.getRawReturnType().getSimpleName().endsWith("Decision"));
+    }
+
+    private boolean omitsExecutor(JavaAccess<?> access) {
+        return access.getTarget() instanceof CodeUnitAccessTarget target
+                && target.getOwner().getPackageName().equals("java.util.concurrent")
+                && target.getName().matches(".+Async|delayedExecutor|commonPool")
+                && target.getRawParameterTypes().stream()
+                        .noneMatch(type -> type.isEquivalentTo(Executor.class));
     }
 
     private boolean makesEvent(JavaAccess<?> access) {

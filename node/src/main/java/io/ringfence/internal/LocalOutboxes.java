@@ -33,16 +33,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The outbox operations of {@link LocalGroupHandle}. */
 final class LocalOutboxes<C, R> {
-    private static final Executor AFTER_A_PAUSE =
-            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     private static final String NOT_RESUMED =
             "the outbox has not resumed yet: see its status. If the position keeps changing, stop"
                     + " the group that writes it";
@@ -183,8 +180,10 @@ final class LocalOutboxes<C, R> {
                                                         .flatMap(OutboxStatus::stopped)
                                                         .isEmpty()
                                         ? CompletableFuture.completedFuture(sent)
-                                        : CompletableFuture.supplyAsync(() -> sent, AFTER_A_PAUSE)
-                                                .thenCompose(s -> resumed(group, outbox, s, end)));
+                                        : Callbacks.after(RETRY_INTERVAL)
+                                                .thenCompose(
+                                                        waited ->
+                                                                resumed(group, outbox, sent, end)));
     }
 
     /** Checks the status first: a leader that reports the outbox also supports the request. */

@@ -313,7 +313,9 @@ public final class NodeGroups {
                             Adapter.toClassic(replica.actor()),
                             STOP_TIMEOUT,
                             new GroupActorMessage.Stop())
-                    .thenRun(() -> meterFactory.removeAll("group", replica.shared().group()));
+                    .thenRunAsync(
+                            () -> meterFactory.removeAll("group", replica.shared().group()),
+                            system.executionContext());
         }
     }
 

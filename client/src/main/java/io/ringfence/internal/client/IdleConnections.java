@@ -24,8 +24,16 @@ final class IdleConnections {
     /** Call after a connection may have returned to the pool. */
     void closeLater() {
         if (scheduled.get() || !scheduled.compareAndSet(false, true)) return;
-        CompletableFuture.delayedExecutor(idleMax.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(
+                        idleMax.toMillis(), TimeUnit.MILLISECONDS, IdleConnections::runInNewThread)
                 .execute(this::closeNow);
+    }
+
+    /** Closing may block, and the application may block the JVM's common pool. */
+    private static void runInNewThread(Runnable work) {
+        Thread thread = new Thread(work, "ringfence-idle-connections");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     private void closeNow() {

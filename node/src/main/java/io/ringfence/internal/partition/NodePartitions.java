@@ -8,6 +8,7 @@ import io.ringfence.Registration;
 import io.ringfence.api.NotDone;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.DaemonThreads;
+import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
@@ -34,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,8 +50,7 @@ public final class NodePartitions<C, R> {
     private static final Logger LOG = LoggerFactory.getLogger(NodePartitions.class);
     private static final Duration ROUND = Duration.ofMillis(200);
     private static final Duration REPORT = Duration.ofSeconds(1);
-    private static final Executor AFTER_A_PAUSE =
-            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
 
     private final PartitionHost<C, R> host;
     private final PartitionRouter<C, R> router;
@@ -371,8 +370,7 @@ public final class NodePartitions<C, R> {
                             "not all nodes have paused their messages in time, or another backup is"
                                     + " running"));
         }
-        return CompletableFuture.runAsync(() -> {}, AFTER_A_PAUSE)
-                .thenCompose(waited -> markWhenQuiet(pause, end));
+        return Callbacks.after(RETRY_INTERVAL).thenCompose(waited -> markWhenQuiet(pause, end));
     }
 
     /** Makes the replicas of one partition take a snapshot. */

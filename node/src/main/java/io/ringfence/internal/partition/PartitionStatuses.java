@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -31,8 +31,7 @@ import java.util.function.Supplier;
  */
 public final class PartitionStatuses {
 
-    private static final Executor AFTER_A_PAUSE =
-            CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final PartitionHost<?, ?> host;
     private final Supplier<PartitionsView> view;
@@ -63,7 +62,7 @@ public final class PartitionStatuses {
         if (end.isOver()) {
             return Requester.rejected(new Rejection.NotServing(status.whyNoLeader().orElseThrow()));
         }
-        return CompletableFuture.runAsync(() -> {}, AFTER_A_PAUSE)
+        return Callbacks.after(RETRY_INTERVAL)
                 .thenCompose(waited -> outboxes(status.partition(), end));
     }
 

@@ -241,8 +241,7 @@ public final class DatabaseChunkStore implements ChunkStore {
         if (rows.files().folder().isPresent()) return CompletableFuture.completedFuture(null);
         long bytes = (long) settings.batchChunks() * settings.chunkBytes();
         long micros = bytes * 1_000_000 / writtenBytesPerSecond();
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(micros, TimeUnit.MICROSECONDS));
+        return new CompletableFuture<Void>().completeOnTimeout(null, micros, TimeUnit.MICROSECONDS);
     }
 
     private CompletableFuture<Integer> removeSome(Key key) {

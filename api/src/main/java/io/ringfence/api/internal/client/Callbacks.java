@@ -1,8 +1,10 @@
 package io.ringfence.api.internal.client;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Completes the stages of one group's API, so that the application's callbacks never run inside an
@@ -54,6 +56,17 @@ public final class Callbacks {
      */
     public static <T> CompletionStage<T> detached(CompletionStage<T> stage) {
         return stage.toCompletableFuture().copy();
+    }
+
+    /**
+     * Completes after the pause. By default that would happen in the JVM's common pool, which an
+     * application may block.
+     */
+    public static CompletableFuture<Void> after(Duration pause) {
+        return CompletableFuture.runAsync(
+                () -> {},
+                CompletableFuture.delayedExecutor(
+                        pause.toNanos(), TimeUnit.NANOSECONDS, CallbackQueue.THREADS));
     }
 
     /** Returns a copy of the stage that is already complete, or completes on a callback thread. */

@@ -9,8 +9,6 @@ import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Learns the number of partitions from any replica of the placement table. Only a restore changes
@@ -18,8 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class PartitionCount {
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
-    private static final Executor AFTER_A_PAUSE =
-            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
     private final String group;
     private final Requester<?, ?> table;
@@ -95,7 +92,7 @@ final class PartitionCount {
             return CompletableFuture.completedFuture(outcome);
         }
         return table.callbacks()
-                .deliver(CompletableFuture.supplyAsync(() -> outcome, AFTER_A_PAUSE));
+                .deliver(Callbacks.after(RETRY_INTERVAL).thenApply(waited -> outcome));
     }
 
     private Outcome<Integer> count(Outcome<Payload> outcome) {
