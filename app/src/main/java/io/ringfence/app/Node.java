@@ -11,6 +11,7 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.Ringfence;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.app.internal.PortProbe;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.NodeMetrics;
 import io.ringfence.http.OperatorHttp;
@@ -25,7 +26,6 @@ import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ServingState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -200,8 +200,8 @@ public final class Node {
 
     /** Resolves the host on each call, because its name may not resolve yet. */
     private static Optional<IOException> tryBind(String host, int port) {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.bind(new InetSocketAddress(host, port));
+        try {
+            PortProbe.requireFree(new InetSocketAddress(host, port));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(e);

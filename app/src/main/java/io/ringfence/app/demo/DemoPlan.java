@@ -1,5 +1,6 @@
 package io.ringfence.app.demo;
 
+import io.ringfence.app.internal.PortProbe;
 import io.ringfence.internal.runtime.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -73,8 +74,8 @@ final class DemoPlan {
     }
 
     private static void requireFree(int port) {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        try {
+            PortProbe.requireFree(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         } catch (IOException e) {
             throw new DemoException("port " + port + " is in use: give another --http-port", e);
         }
