@@ -116,6 +116,8 @@ class ChangedMembersTest {
                 assertThat(first.changed(MemberChange.add("r2"))).containsExactly("r1", "r3");
                 assertThat(first.changed(MemberChange.promote("r2"))).containsExactly(VOTERS);
                 third.crash();
+                // The third node has led since the step-down, and a command could still go to it.
+                assertThat(first.get()).isEqualTo(1);
                 assertThat(first.done("1")).isEqualTo(2);
                 assertThat(back.status().role()).isEqualTo("follower");
             }
