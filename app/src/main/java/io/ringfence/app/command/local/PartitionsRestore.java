@@ -10,13 +10,11 @@ import io.ringfence.internal.partition.RestoreMark;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.partition.FirstRows;
-import io.ringfence.protocol.partition.RecoveryRules;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.IntStream;
 
 /**
@@ -67,10 +65,7 @@ record PartitionsRestore(
             restore(own.get(i), node);
             progress.at(i + 1L);
         }
-        String nonce = UUID.randomUUID().toString();
-        node.write(
-                table.group(),
-                empty -> RecoveryRules.restoreTable(nonce, System.currentTimeMillis()));
+        TableRestore.write(set, node);
         new RestoreMark(set.id(), count, voters).write(dataDirectory, table.group());
         console.out()
                 .printf(
