@@ -86,7 +86,7 @@ final class HistoryTypes {
 
     /** The state machine with the codecs of a group that has stored this shape and its defaults. */
     <S, C, R> StateMachine<S, C, R> inGroup(StateMachine<S, C, R> machine) {
-        if (!release.hasKotlin()) return machine;
+        if (!release.hasDefaults()) return machine;
         MissingFields missing = release.missingFields(stored);
         return MachineFormats.with(() -> missing, machine);
     }

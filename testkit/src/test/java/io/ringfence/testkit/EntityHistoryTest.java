@@ -88,7 +88,8 @@ class EntityHistoryTest {
     private static final class AtLeastOne extends Cards.Card<AtLeastOne.State> {
         record State(String owner, long cents) {
             State {
-                cents = Math.max(1, cents);
+                // A node notices only a substitute that depends on no other field.
+                if (owner != null) cents = Math.max(1, cents);
             }
         }
 

@@ -24,7 +24,9 @@ public enum Feature {
     SHAPES(4),
 
     /** The journal compresses large appends (ADR 0012). */
-    COMPRESSION(4);
+    COMPRESSION(4),
+    /** The shape has builders, and says what a missing field of a Java class means (ADR 0072). */
+    INITIAL_VALUES(5);
 
     /** The newest data format that this build knows. */
     public static final int HIGHEST_FORMAT = values()[values().length - 1].format;

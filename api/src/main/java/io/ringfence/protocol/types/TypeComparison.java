@@ -78,21 +78,30 @@ public final class TypeComparison {
         }
     }
 
+    /**
+     * A field whose absence the reader takes for another value than its writer meant.
+     *
+     * @param name the reader's, such as {@code Order.note}
+     */
+    public record Misread(String name, Absence written, Absence read) {}
+
+    private final SortedMap<String, String> writtenDefaults;
+    private final List<Misread> misread = new ArrayList<>();
     private final TypeGraph written;
     private final TypeGraph reader;
     private final SortedSet<String> seen = new TreeSet<>();
     private final List<Gap> gaps = new ArrayList<>();
     private final SortedMap<String, String> counterparts = new TreeMap<>();
 
-    private TypeComparison(TypeGraph written, TypeGraph reader) {
-        this.written = written;
-        this.reader = reader;
+    private TypeComparison(TypeShape written, TypeShape reader) {
+        this.writtenDefaults = written.defaults();
+        this.written = TypeGraph.parse(written.text());
+        this.reader = TypeGraph.parse(reader.text());
     }
 
     /** A role that has no shape on one side is not compared. */
     public static TypeComparison of(TypeShape written, TypeShape reader) {
-        TypeComparison all =
-                new TypeComparison(TypeGraph.parse(written.text()), TypeGraph.parse(reader.text()));
+        TypeComparison all = new TypeComparison(written, reader);
         for (String role : all.written.roles().keySet()) {
             if (all.reader.roles().containsKey(role)) {
                 all.compare(role, TypeGraph.ROOT, TypeGraph.ROOT, role);
@@ -110,7 +119,8 @@ public final class TypeComparison {
         TypeComparison comparison = of(release, active);
         SortedMap<String, String> kept = new TreeMap<>();
         for (Map.Entry<String, String> each : release.defaults().entrySet()) {
-            if (active.isEmpty() && each.getValue().startsWith(TypeShape.PRESET)) {
+            boolean first = active.isEmpty() && each.getValue().startsWith(TypeShape.PRESET);
+            if (first || comparison.written.hasInitialValue(each.getKey())) {
                 kept.put(each.getKey(), each.getValue());
             }
         }
@@ -129,6 +139,11 @@ public final class TypeComparison {
     /** A type that several roles share has its gaps in each of them. */
     public List<Gap> gaps() {
         return List.copyOf(gaps);
+    }
+
+    /** For a written shape that is active, and so has the stored defaults. */
+    public List<Misread> misread() {
+        return List.copyOf(misread);
     }
 
     /** The reader's name of each written member that it has, with whatever type. */
@@ -150,11 +165,23 @@ public final class TypeComparison {
                 && !type.nonNull().contains(member)) {
             gaps.add(new Gap(role, type.form(), owner, member, NULL, Optional.of("non-null")));
         }
+        if (type.form() == Form.RECORD) compareAbsence(owner, readersOwner, member);
         boolean nested = written.types().containsKey(from) && reader.types().containsKey(to);
         if (!nested || !seen.add(role + " " + from + " " + to)) return;
         for (Map.Entry<String, String> each : written.types().get(from).members().entrySet()) {
             compare(role, from, to, each.getKey());
         }
+    }
+
+    private void compareAbsence(String owner, String readersOwner, String member) {
+        Absence meant = written.absence(owner, member);
+        Absence read = reader.absence(readersOwner, member);
+        if (meant == read || meant == Absence.UNKNOWN || read == Absence.UNKNOWN) return;
+        Absence ofKotlin =
+                writtenDefaults.containsKey(owner + "." + member) ? Absence.INITIAL : Absence.BLANK;
+        if (meant == Absence.KOTLIN) meant = ofKotlin;
+        if (read == Absence.KOTLIN) read = ofKotlin;
+        if (meant != read) misread.add(new Misread(readersOwner + "." + member, meant, read));
     }
 
     /** Leaves the members of the two types aside. */

@@ -28,6 +28,12 @@ public record TypeGraph(SortedMap<String, Type> types) {
     /** A value whose JSON a Jackson module or an annotation defines. It matches any type. */
     public static final String CUSTOM = "?";
 
+    /**
+     * The record that lists fields with their {@link Absence}. No type refers to it, so the builds
+     * before data format 5 ignore it.
+     */
+    public static final String ABSENCES = "(missing)";
+
     /** The members of containers. */
     public static final String KEY = "key";
 
@@ -114,6 +120,19 @@ public record TypeGraph(SortedMap<String, Type> types) {
     /** The type of each role that has a shape. */
     public SortedMap<String, String> roles() {
         return types.containsKey(ROOT) ? types.get(ROOT).members() : Collections.emptySortedMap();
+    }
+
+    public Absence absence(String owner, String field) {
+        if (!types.containsKey(ABSENCES)) return Absence.UNKNOWN;
+        SortedMap<String, String> listed = types.get(ABSENCES).members();
+        String label = listed.getOrDefault(owner + "." + field, listed.get(owner));
+        return label == null ? Absence.BLANK : Absence.of(label);
+    }
+
+    /** Whether the field with that name, such as {@code Order.note}, has an initial value. */
+    boolean hasInitialValue(String name) {
+        return types.containsKey(ABSENCES)
+                && Absence.INITIAL.label().equals(types.get(ABSENCES).members().get(name));
     }
 
     private static String escaped(String name) {

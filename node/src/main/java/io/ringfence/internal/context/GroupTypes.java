@@ -40,8 +40,8 @@ public final class GroupTypes {
     private volatile Stored stored;
 
     /**
-     * The state machine with codecs that follow {@link #missing}; null unless it has Kotlin
-     * classes.
+     * The state machine with codecs that follow {@link #missing}; null unless its types have
+     * defaults.
      */
     private volatile StateMachine<?, ?, ?> bound;
 
@@ -114,9 +114,9 @@ public final class GroupTypes {
      * The state machine with codecs that know the defaults which the group has stored (ADR 0073).
      */
     public <S, C, R> StateMachine<S, C, R> withDefaults(StateMachine<S, C, R> machine) {
-        if (!release.hasKotlin()) return machine;
+        if (!release.hasDefaults()) return machine;
         StateMachine<S, C, R> following = MachineFormats.with(() -> missing, machine);
-        if (data.hasKotlin()) bound = following;
+        if (data.hasDefaults()) bound = following;
         return following;
     }
 
@@ -142,7 +142,7 @@ public final class GroupTypes {
      */
     @SuppressWarnings("ReferenceEquality") // each write passes here, and the log keeps its instance
     public boolean followDefaults(TypeShape own) {
-        if (!release.hasKotlin()) return false;
+        if (!release.hasDefaults()) return false;
         TypeShape all = groupRelease().map(GroupRelease::shape).orElse(TypeShape.NONE);
         if (own == seenInLog && all == seenInGroup) return false;
         seenInLog = own;

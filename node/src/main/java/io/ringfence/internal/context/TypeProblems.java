@@ -3,6 +3,7 @@ package io.ringfence.internal.context;
 import com.typesafe.config.Config;
 import io.ringfence.Group;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.TypeCheck;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.protocol.replica.ReplicaState;
@@ -38,6 +39,14 @@ public final class TypeProblems {
         for (String problem : of(group.machine())) {
             LOG.error("the group {} has values that cannot be stored: {}", group.name(), problem);
         }
+        List<String> unchecked = MachineFormats.types(group.machine()).withoutShape();
+        if (unchecked.isEmpty()) return;
+        LOG.warn(
+                "the group {} has types without a shape: {}. A release that changes their JSON is"
+                    + " not refused, and may misread stored data: keep their JSON, or see \"Types"
+                    + " without a shape\" in docs/use/releases.md",
+                group.name(),
+                String.join(", ", unchecked));
     }
 
     /** Why a new group cannot start with this state machine; empty if it can. */

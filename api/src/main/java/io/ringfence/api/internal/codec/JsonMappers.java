@@ -33,6 +33,7 @@ public final class JsonMappers {
 
     private final List<Module> modules;
     private final Map<Key, JsonMapper> built = new ConcurrentHashMap<>();
+    private final Map<JsonForm, AbsentValues> absent = new ConcurrentHashMap<>();
 
     public JsonMappers(List<Module> modules) {
         this.modules = List.copyOf(modules);
@@ -51,6 +52,11 @@ public final class JsonMappers {
 
     JsonMapper current(JsonForm form, MissingFields missing) {
         return built.computeIfAbsent(new Key(Purpose.CURRENT, form, missing), this::build);
+    }
+
+    AbsentValues absentValues(JsonForm form) {
+        return absent.computeIfAbsent(
+                form, any -> new AbsentValues(current(form, MissingFields.UNSHAPED), form));
     }
 
     private JsonMapper build(Key key) {

@@ -100,7 +100,18 @@ public final class JsonType<T> {
 
     /** This type with the defaults that a group has stored. */
     public JsonType<T> with(Supplier<MissingFields> stored) {
-        return hasKotlin() ? new JsonType<>(mappers, form, declared, first, stored) : this;
+        boolean affected =
+                hasKotlin() || ShapeWalk.hasInitialValues(in(Feature.ORDERED_JSON.format()));
+        return affected ? new JsonType<>(mappers, form, declared, first, stored) : this;
+    }
+
+    /** Whether the group has stored initial values that differ from those of this release. */
+    boolean hasStoredInitialValues() {
+        return !missing.get().initial().isEmpty();
+    }
+
+    AbsentValues absentValues() {
+        return mappers.absentValues(form);
     }
 
     /** This type for commands or whole replies. */
@@ -255,7 +266,7 @@ public final class JsonType<T> {
 
     private T read(byte[] bytes, boolean skipping) {
         @SuppressWarnings("unchecked") // a record of the declared type
-        T direct = (T) flat().read(bytes);
+        T direct = hasStoredInitialValues() ? null : (T) flat().read(bytes);
         if (direct != null) return direct;
         ObjectReader by =
                 skipping

@@ -82,6 +82,6 @@ public record KindTypes<S, C, E, R>(
 
     /** Whether a stored state may lack fields whose defaults only the group knows (ADR 0073). */
     public boolean stateHasDefaults() {
-        return state.hasKotlin();
+        return state.hasKotlin() || state.hasStoredInitialValues();
     }
 }

@@ -4,14 +4,21 @@ import java.lang.reflect.Field;
 import java.util.Map;
 
 /**
- * What the absence of a Kotlin class's field means in some JSON (ADR 0073).
+ * What the absence of a field means in some JSON (ADR 0073).
  *
  * @param shaped whether the JSON belongs to a group that has a shape
- * @param defaults those of that shape
+ * @param defaults those of that shape for Kotlin classes
+ * @param initial the initial values of that shape for Java classes, unless this release has the
+ *     same
  */
-public record MissingFields(Use use, boolean shaped, Map<Place, String> defaults) {
+public record MissingFields(
+        Use use,
+        boolean shaped,
+        Map<Place, String> defaults,
+        Map<InitialValues.Slot, String> initial) {
     /** Outside a group, and in a group that has no shape. */
-    public static final MissingFields UNSHAPED = new MissingFields(Use.STORED, false, Map.of());
+    public static final MissingFields UNSHAPED =
+            new MissingFields(Use.STORED, false, Map.of(), Map.of());
 
     enum Use {
         STORED,
@@ -25,6 +32,6 @@ public record MissingFields(Use use, boolean shaped, Map<Place, String> defaults
     record Place(JsonForm form, Field field) {}
 
     MissingFields in(Use other) {
-        return new MissingFields(other, shaped, defaults);
+        return new MissingFields(other, shaped, defaults, initial);
     }
 }

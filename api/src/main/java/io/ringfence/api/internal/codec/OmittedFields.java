@@ -107,7 +107,7 @@ final class OmittedFields {
         return blank.test(value) ? blank : any -> false;
     }
 
-    private static boolean isEmpty(Object container) {
+    static boolean isEmpty(Object container) {
         return container instanceof Map<?, ?> map
                 ? map.isEmpty()
                 : container instanceof Collection<?> elements && elements.isEmpty();

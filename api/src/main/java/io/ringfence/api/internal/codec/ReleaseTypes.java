@@ -4,8 +4,10 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.types.Absence;
 import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeComparison.Gap;
+import io.ringfence.protocol.types.TypeComparison.Misread;
 import io.ringfence.protocol.types.TypeGraph.Form;
 import java.util.Collection;
 import java.util.HashMap;
@@ -35,6 +37,7 @@ public final class ReleaseTypes {
     private final ShapeWalk walk;
     private final Set<String> retired;
     private final TypeShape shape;
+    private final Map<String, ShapeWalk.Initial> initial;
 
     /** The fields of Kotlin classes in commands. */
     private final Collection<KotlinField> sent;
@@ -48,6 +51,12 @@ public final class ReleaseTypes {
                 .forEach(
                         (name, field) ->
                                 field.defaultJson().ifPresent(json -> defaults.put(name, json)));
+        this.initial = walk.addAbsences();
+        initial.forEach(
+                (name, field) ->
+                        field.value()
+                                .json()
+                                .ifPresent(json -> defaults.put(name, TypeShape.PRESET + json)));
         this.shape = new TypeShape(walk.graph().text(), defaults);
     }
 
@@ -98,21 +107,39 @@ public final class ReleaseTypes {
         return new ReleaseTypes(walk, retired, sent);
     }
 
-    public boolean hasKotlin() {
-        return !walk.kotlinFields().isEmpty();
+    /** Whether the defaults that a group has stored can affect how this release reads. */
+    public boolean hasDefaults() {
+        return !walk.kotlinFields().isEmpty() || !initial.isEmpty();
+    }
+
+    /** Such as "the class Money", for each part of the types in which no change is noticed. */
+    public List<String> withoutShape() {
+        return List.copyOf(walk.withoutShape());
     }
 
     /** What a missing field means to this release, in a group whose newest shape is that one. */
     public MissingFields missingFields(TypeShape stored) {
         Map<MissingFields.Place, String> defaults = new HashMap<>();
+        Map<InitialValues.Slot, String> changed = new HashMap<>();
         TypeComparison.activated(shape, stored)
                 .defaults()
                 .forEach(
                         (name, json) -> {
                             KotlinField field = walk.kotlinFields().get(name);
                             if (field != null) defaults.put(field.place(), json);
+                            if (isChanged(name, json)) changed.put(initial.get(name).slot(), json);
                         });
-        return new MissingFields(MissingFields.Use.STORED, true, Map.copyOf(defaults));
+        return new MissingFields(
+                MissingFields.Use.STORED,
+                !walk.kotlinFields().isEmpty(),
+                Map.copyOf(defaults),
+                Map.copyOf(changed));
+    }
+
+    private boolean isChanged(String field, String stored) {
+        if (!initial.containsKey(field)) return false;
+        String own = shape.defaults().get(field);
+        return !stored.equals(own) && !(TypeShape.PRESET + stored).equals(own);
     }
 
     public TypeShape shape() {
@@ -127,14 +154,16 @@ public final class ReleaseTypes {
     /** Why this release must not run in a group with that shape: a sentence for each name. */
     public List<String> refusals(TypeShape stored) {
         if (shape.hasTypesOf(stored)) return lostDefaults(stored).toList();
-        var gaps = TypeComparison.of(stored, shape).gaps();
+        TypeComparison comparison = TypeComparison.of(stored, shape);
+        var gaps = comparison.gaps();
         // A class of the state may also be part of a command or an event.
         List<String> permanent = gaps.stream().filter(this::isPermanent).map(Gap::name).toList();
         Stream<String> unreadable =
                 gaps.stream()
                         .filter(gap -> isPermanent(gap) || !retired.contains(gap.name()))
                         .map(gap -> refusal(gap, permanent.contains(gap.name())));
-        return Stream.of(unreadable, unusableAdditions(stored), lostDefaults(stored))
+        Stream<String> misread = comparison.misread().stream().map(ReleaseTypes::refusal);
+        return Stream.of(unreadable, misread, unusableAdditions(stored), lostDefaults(stored))
                 .flatMap(all -> all)
                 .distinct()
                 .toList();
@@ -142,11 +171,41 @@ public final class ReleaseTypes {
 
     private Stream<String> unusableAdditions(TypeShape stored) {
         return TypeComparison.of(shape, stored).gaps().stream()
-                .filter(gap -> gap.read().isEmpty() && walk.kotlinFields().containsKey(gap.name()))
+                .filter(gap -> gap.read().isEmpty())
                 .flatMap(
                         gap ->
-                                walk.kotlinFields().get(gap.name()).whyNotAdded().stream()
+                                whyNotAdded(gap.name()).stream()
                                         .map(why -> "the new field " + gap.name() + " " + why));
+    }
+
+    private Optional<String> whyNotAdded(String field) {
+        if (initial.containsKey(field) && initial.get(field).value().varies()) {
+            return Optional.of(
+                    "has an initial value that is not constant, so older data would be read"
+                            + " differently each time: use a constant, or none");
+        }
+        return Optional.ofNullable(walk.kotlinFields().get(field))
+                .flatMap(KotlinField::whyNotAdded);
+    }
+
+    private static String refusal(Misread field) {
+        String name = "the field " + field.name();
+        if (field.read() == Absence.INITIAL) {
+            return name
+                    + " has gained an initial value, a builder's default or a substitute in a"
+                    + " constructor, which would replace a stored null, 0, false or empty value:"
+                    + " remove it, and set that value where your code creates the object";
+        }
+        if (field.written() == Absence.INITIAL) {
+            return name
+                    + " has lost its initial value or default, by which the group reads data that"
+                    + " lacks the field: keep one other than null, 0, false or empty";
+        }
+        return field.read() == Absence.NULL
+                ? name + " would be null where stored data has it empty: make it empty initially"
+                : name
+                        + " would be empty where stored data has null: keep it a field of a class"
+                        + " that leaves it null";
     }
 
     /** A client would leave out a 0 that the group reads as the stored default. */

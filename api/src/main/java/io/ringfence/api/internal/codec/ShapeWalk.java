@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
@@ -17,6 +19,7 @@ import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import io.ringfence.api.internal.values.KotlinClass;
+import io.ringfence.protocol.types.Absence;
 import io.ringfence.protocol.types.TypeGraph;
 import io.ringfence.protocol.types.TypeGraph.Form;
 import java.lang.reflect.Array;
@@ -34,6 +37,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /** Describes the JSON of declared types as a {@link TypeGraph}, and takes their values apart. */
@@ -61,14 +65,29 @@ final class ShapeWalk {
      */
     record OmittedNull() {}
 
+    /** A record of the graph, with the reader of its class. */
+    private record Described(
+            JsonType<?> root,
+            JavaType type,
+            BeanDeserializerBase reader,
+            List<BeanPropertyWriter> fields,
+            boolean ofKotlin) {}
+
+    /** A field of a Java class that has an initial value. */
+    record Initial(InitialValues.Slot slot, AbsentValues.Absent value) {}
+
     private final SortedMap<String, TypeGraph.Type> types = new TreeMap<>();
     private final Map<String, Parts> parts = new HashMap<>();
     private final Map<Known, String> names = new HashMap<>();
     private final Map<String, KotlinField> kotlin = new TreeMap<>();
-    private final Map<String, Class<?>> records = new HashMap<>();
+    private final Map<String, Described> records = new TreeMap<>();
+    private final Set<String> withoutShape = new TreeSet<>();
     private JsonType<?> root;
     private JsonMapper mapper;
     private int depth;
+
+    /** How many classes with a builder contain the type that is being described. */
+    private int builders;
 
     /**
      * Precedes the names of an entity's types, which other kinds may use too. A class that several
@@ -81,6 +100,12 @@ final class ShapeWalk {
         ShapeWalk walk = new ShapeWalk();
         walk.add(TypeGraph.ROOT, root);
         return walk.kotlin.values();
+    }
+
+    static boolean hasInitialValues(JsonType<?> root) {
+        ShapeWalk walk = new ShapeWalk();
+        walk.add(TypeGraph.ROOT, root);
+        return !walk.addAbsences().isEmpty();
     }
 
     /** Spares the clients of an application without Kotlin the walk. */
@@ -116,6 +141,44 @@ final class ShapeWalk {
                 });
     }
 
+    /**
+     * Completes the graph with what missing fields are read as, which calls the user's
+     * constructors. Returns the fields that have an initial value, by their names in the graph.
+     */
+    Map<String, Initial> addAbsences() {
+        Map<String, Initial> initial = new TreeMap<>();
+        if (types.isEmpty()) return initial;
+        SortedMap<String, String> listed = define(TypeGraph.ABSENCES, Form.RECORD, null);
+        records.forEach(
+                (name, each) -> {
+                    if (each.ofKotlin()) listed.put(name, Absence.KOTLIN.label());
+                    else addAbsences(name, each, listed, initial);
+                });
+        return initial;
+    }
+
+    private static void addAbsences(
+            String owner, Described of, Map<String, String> listed, Map<String, Initial> initial) {
+        Map<String, AbsentValues.Absent> absent = of.root().absentValues().of(of.type());
+        Class<?> created = of.reader().getValueInstantiator().getValueClass();
+        for (BeanPropertyWriter field : of.fields()) {
+            AbsentValues.Absent value = absent.get(field.getName());
+            if (value == null || value.absence() == Absence.BLANK) continue;
+            String name = owner + "." + field.getName();
+            listed.put(name, value.absence().label());
+            if (value.absence() != Absence.INITIAL) continue;
+            var slot =
+                    new InitialValues.Slot(
+                            of.root().form(), created, field.getName(), field.getMember());
+            initial.put(name, new Initial(slot, value));
+        }
+    }
+
+    /** The classes and fields whose JSON the graph does not describe. */
+    Set<String> withoutShape() {
+        return withoutShape;
+    }
+
     boolean isOfEntities() {
         return !prefix.isEmpty();
     }
@@ -125,7 +188,7 @@ final class ShapeWalk {
     }
 
     Class<?> classOfRecord(String name) {
-        return records.get(name);
+        return records.get(name).type().getRawClass();
     }
 
     /** Null for a plain value. */
@@ -218,26 +281,41 @@ final class ShapeWalk {
                 JsonMappers.contextOf(mapper).findContextualValueDeserializer(type, null);
         JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
         boolean ofFields = writer instanceof BeanSerializer || writer instanceof UnknownSerializer;
-        if (!ofFields || !(reader instanceof BeanDeserializer)) return TypeGraph.CUSTOM;
+        boolean built = reader instanceof BuilderBasedDeserializer;
+        // A shape changes how Kotlin's fields are read, and data format 4 ended at builders.
+        boolean hidden = builders > 0 && KotlinClass.of(type.getRawClass()) != null;
+        if (!ofFields || hidden || !(built || reader instanceof BeanDeserializer)) {
+            return custom("the class " + type.getRawClass().getSimpleName());
+        }
         List<BeanPropertyWriter> fields = new ArrayList<>();
         writer.properties().forEachRemaining(field -> fields.add((BeanPropertyWriter) field));
         String name = newName(type, Form.RECORD);
         SortedMap<String, String> members =
                 define(name, Form.RECORD, (value, test) -> anyWritten(fields, value, test));
+        if (built) builders++;
         for (BeanPropertyWriter field : fields) {
+            String place = name + "." + field.getName();
             members.put(
                     field.getName(),
                     TypeWalk.isCustomized(field.getMember())
-                            ? TypeGraph.CUSTOM
-                            : nameOf(field.getType(), name + "." + field.getName()));
+                            ? custom("the field " + place)
+                            : nameOf(field.getType(), place));
         }
-        records.put(name, type.getRawClass());
-        addKotlinFields(type, name, fields);
+        if (built) builders--;
+        boolean ofKotlin = !built && addKotlinFields(type, name, fields);
+        records.put(
+                name, new Described(root, type, (BeanDeserializerBase) reader, fields, ofKotlin));
         return name;
     }
 
-    private void addKotlinFields(JavaType type, String name, List<BeanPropertyWriter> fields) {
-        if (KotlinClass.of(type.getRawClass()) == null) return;
+    private String custom(String subject) {
+        withoutShape.add(subject);
+        return TypeGraph.CUSTOM;
+    }
+
+    /** Returns whether {@link KotlinInstances} fills in the missing fields of the class. */
+    private boolean addKotlinFields(JavaType type, String name, List<BeanPropertyWriter> fields) {
+        if (KotlinClass.of(type.getRawClass()) == null) return false;
         BeanDescription owner = mapper.getSerializationConfig().introspect(type);
         Map<String, KotlinClass.Property> properties =
                 KotlinFields.of(mapper.getSerializationConfig(), owner);
@@ -251,6 +329,7 @@ final class ShapeWalk {
                 types.get(name).nonNull().add(field.getName());
             }
         }
+        return !properties.isEmpty() && KotlinFields.isCreated(owner);
     }
 
     private static boolean anyWritten(

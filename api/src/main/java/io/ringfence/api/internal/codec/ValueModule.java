@@ -105,6 +105,7 @@ final class ValueModule extends SimpleModule {
                 BeanDescription type,
                 BeanDeserializerBuilder builder) {
             KotlinInstances.install(config, type, builder, kotlin);
+            InitialValues.install(builder, kotlin);
             return builder;
         }
 

@@ -170,6 +170,7 @@ class ReleaseTypesTest {
         assertThat(shape.text())
                 .isEqualTo(
                         """
+                        (missing) record
                         @ record
                          commands Order
                          events Order
