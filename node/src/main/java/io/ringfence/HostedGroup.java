@@ -118,7 +118,7 @@ public final class HostedGroup<C, R> {
     }
 
     /** Starts the group on a new actor system. */
-    void start(ActorSystem<?> next) {
+    GroupHandle<C, R> start(ActorSystem<?> next) {
         partitions.ifPresent(all -> all.start(next));
         CompletableFuture<GroupHandle<C, R>> awaited = handle;
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(next);
@@ -142,9 +142,10 @@ public final class HostedGroup<C, R> {
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         // If shutdown has started, the task may never run: requests wait for the next handle.
-        if (shutdown.getShutdownReason().isPresent()) return;
+        if (shutdown.getShutdownReason().isPresent()) return here;
         offered.complete(Done.getInstance());
         awaited.complete(here);
+        return here;
     }
 
     /** Records why the host has no actor system. */

@@ -19,18 +19,21 @@ import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.replica.StoredState;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.NodeDatabase;
 import io.ringfence.internal.runtime.NodePlace;
 import io.ringfence.internal.runtime.NodeProgram;
 import io.ringfence.internal.runtime.NodeRuntime;
 import io.ringfence.internal.runtime.ShutdownSequence;
+import io.ringfence.internal.runtime.StoredGroups;
 import io.ringfence.persistence.DataDirectory;
+import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
-import io.ringfence.protocol.replica.ReplicaState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,6 +97,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     private final NodePlace place;
     private final DataDirectory directory;
     private final NodeDatabase database;
+    private final StoredGroups stored;
     private final NodeRuntime runtime;
     private final NodeProgram program;
     private final Thread runner;
@@ -120,6 +124,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         this.place = place(systems.isEmpty() && server.isEmpty());
         this.directory = DataDirectory.open(setup.directory(), place.groups(), place.replica());
         this.database = new NodeDatabase(directory, setup.database(), settings);
+        this.stored = new StoredGroups(setup.all(), directory.path(), settings);
         this.runner =
                 server.isPresent()
                         ? Thread.currentThread()
@@ -182,8 +187,9 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
      * @param directory the data directory, which belongs to this replica only; created if it is
      *     missing
      * @param overrides settings that take precedence over {@code application.conf}
-     * @throws StartupException when the directory or the database cannot be used, or this release
-     *     cannot read the types that the group has stored; says why
+     * @throws StartupException when the directory or the database cannot be used, this release
+     *     cannot read the types that the group has stored, or the data does not fit the groups or
+     *     their number of partitions; says why
      * @throws com.typesafe.config.ConfigException when a setting is missing or wrong
      * @throws IllegalArgumentException when a setting is invalid, or the replica is not a voter, or
      *     a new group of one replica has types whose values cannot be stored. A new group of
@@ -469,9 +475,12 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         }
 
         @Override
-        public void check(Function<String, ReplicaState> stored) {
+        public void check(Database running, Ownership ownership) {
+            stored.check(running, ownership);
             TypeProblems.rejectNew(
-                    all.stream().map(HostedGroup::description).toList(), settings, stored);
+                    all.stream().map(HostedGroup::description).toList(),
+                    settings,
+                    group -> StoredState.read(group, place.replica(), settings, running));
         }
 
         @Override
@@ -496,7 +505,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         system = next;
         metrics.ifPresent(Ringfence.get(next)::metrics);
         Ringfence.get(next).observations(observations);
-        all.forEach(each -> each.start(next));
+        stored.start(
+                next, () -> all.stream().<GroupHandle<?, ?>>map(each -> each.start(next)).toList());
         verdicts = Ringfence.get(next).verdicts();
     }
 

@@ -3,6 +3,7 @@ package io.ringfence;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.Ledger.Command;
 import io.ringfence.Ledger.Totals;
@@ -181,7 +182,8 @@ class PartitionFaultsTest {
         hosts.awaitArrived("r1", 20);
         hosts.stop("r1");
 
-        assertRefused(group(new Ledger(), 3), "it has 3 partitions, but the cluster has 2");
+        assertThatThrownBy(() -> hosts.start("r1", group(new Ledger(), 3), "", setup -> setup))
+                .hasMessageContaining("its data has 2 partitions, but it is started with 3");
         assertRefused(group(new OtherKeys(), 2), "its key function gives a sample of Transfer");
 
         hosts.start("r1", "");

@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.internal.partition.RestoredGroups;
+import io.ringfence.internal.partition.StoredPartitions;
 import io.ringfence.internal.partition.StoredTable;
 import io.ringfence.internal.replica.StoppedReplica;
 import io.ringfence.internal.store.EntityDirectory;
@@ -45,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -68,9 +71,9 @@ public final class StoppedNode implements AutoCloseable {
     private enum Expected {
         /** Its data, or that of one of its partitions. */
         DATA,
-        /** No data of it, but perhaps of other groups. */
+        /** Any data, or none. The directory must have recorded this database, or none yet. */
         ROOM,
-        /** As {@link #ROOM}, and the tables may be missing. */
+        /** As {@link #ROOM}, but the directory may have recorded another database. */
         NOTHING
     }
 
@@ -110,7 +113,7 @@ public final class StoppedNode implements AutoCloseable {
             throws InterruptedException {
         DataDirectory directory =
                 DataDirectory.reopen(path, id.group(), id.replica(), external.isEmpty());
-        return open(id, directory, external, file, Expected.DATA);
+        return open(id, directory, external, file, Expected.DATA, node -> {});
     }
 
     /**
@@ -123,24 +126,37 @@ public final class StoppedNode implements AutoCloseable {
     public static StoppedNode create(
             GroupReplica id, Path path, Optional<Database> external, Config file)
             throws InterruptedException {
-        DataDirectory directory = DataDirectory.open(path, id.group(), id.replica());
-        if (external.isEmpty() && Files.exists(directory.postgres())) {
-            directory.close();
+        if (external.isEmpty() && Files.exists(path.resolve("postgres"))) {
             throw new StartupException(path + " has data already: name a new directory");
         }
-        return open(id, directory, external, file, Expected.NOTHING);
+        return extend(id, path, external, file);
     }
 
     /** Like {@link #create}, but the directory may hold replicas of other groups. */
     public static StoppedNode extend(
             GroupReplica id, Path path, Optional<Database> external, Config file)
             throws InterruptedException {
+        return extend(id, path, external, file, node -> node.requireRoom(id.group()));
+    }
+
+    /**
+     * Like {@link #extend(GroupReplica, Path, Optional, Config)}, with any data of the replica.
+     *
+     * @param check throws if that data is in the way, before the directory records the database
+     */
+    public static StoppedNode extend(
+            GroupReplica id,
+            Path path,
+            Optional<Database> external,
+            Config file,
+            Consumer<StoppedNode> check)
+            throws InterruptedException {
         if (!DataDirectory.isShared(path, id.group(), external.isEmpty())) {
-            return create(id, path, external, file);
+            DataDirectory directory = DataDirectory.open(path, id.group(), id.replica());
+            return open(id, directory, external, file, Expected.NOTHING, check);
         }
-        DataDirectory directory =
-                DataDirectory.reopen(path, id.group(), id.replica(), external.isEmpty());
-        return open(id, directory, external, file, Expected.ROOM);
+        DataDirectory directory = DataDirectory.reopen(path, id.group(), id.replica(), false);
+        return open(id, directory, external, file, Expected.ROOM, check);
     }
 
     private static StoppedNode open(
@@ -148,34 +164,46 @@ public final class StoppedNode implements AutoCloseable {
             DataDirectory directory,
             Optional<Database> external,
             Config file,
-            Expected expected)
+            Expected expected,
+            Consumer<StoppedNode> check)
             throws InterruptedException {
-        Hold hold = hold(id, directory, external, ConfigFactory.load(file));
+        StoreRecord store = new StoreRecord(directory.path(), directory.postgres());
+        Hold hold = hold(id, directory, external, ConfigFactory.load(file), expected);
+        Optional<StoppedNode> node = Optional.empty();
         try {
             Database database =
                     external.orElseGet(hold.embedded().map(BorrowedPostgres::database)::get);
-            boolean isNew = expected == Expected.NOTHING;
-            if (isNew) Schema.prepare(database);
             if (expected == Expected.DATA) requireData(database, id, true);
-            else requireRoom(database, id);
-            StoreRecord store = new StoreRecord(directory.path(), directory.postgres());
-            // A restore records the store that the operator named, in place of an earlier one.
-            if (isNew) external.ifPresentOrElse(store::record, store::recordEmbedded);
-            else if (external.isEmpty()) store.checkEmbedded();
-            else store.check(database, List.of(id.persistenceId()));
+            if (expected != Expected.NOTHING && external.isPresent()) {
+                store.check(database, List.of(id.persistenceId()));
+            }
+            if (expected != Expected.DATA) Schema.prepare(database);
             Config config = Journal.configure(standaloneConfig(id, file), database);
-            return new StoppedNode(hold, database, id, config);
+            node = Optional.of(new StoppedNode(hold, database, id, config));
+            check.accept(node.get());
+            // A restore records the store that the operator named, in place of an earlier one.
+            if (expected != Expected.DATA) {
+                external.ifPresentOrElse(store::record, store::recordEmbedded);
+            }
+            return node.get();
         } catch (RuntimeException e) {
-            hold.close();
+            node.ifPresentOrElse(StoppedNode::close, hold::close);
             throw e;
         }
     }
 
     private static Hold hold(
-            GroupReplica id, DataDirectory directory, Optional<Database> external, Config all)
+            GroupReplica id,
+            DataDirectory directory,
+            Optional<Database> external,
+            Config all,
+            Expected expected)
             throws InterruptedException {
         try {
             if (external.isEmpty()) {
+                if (expected != Expected.NOTHING) {
+                    new StoreRecord(directory.path(), directory.postgres()).checkEmbedded();
+                }
                 Optional<BorrowedPostgres> own =
                         Optional.of(BorrowedPostgres.start(directory, all));
                 return new Hold(directory, own, Optional.empty());
@@ -205,15 +233,46 @@ public final class StoppedNode implements AutoCloseable {
         }
     }
 
-    private static void requireRoom(Database database, GroupReplica id) {
-        if (!persistenceIds(database).contains(id.persistenceId())) return;
+    private void requireRoom(String group) {
+        String persistenceId = Journal.persistenceId(group, id.replica());
+        if (!persistenceIds(database).contains(persistenceId)) return;
         throw new StartupException(
                 "%s already has data of replica %s. If that is not needed: %s"
-                        .formatted(database, describe(id.persistenceId()), emptying(id)));
+                        .formatted(database, describe(persistenceId), emptying(group)));
     }
 
-    private static String emptying(GroupReplica id) {
-        return GroupRecovery.emptyCommand(id.group(), id.replica());
+    private String emptying(String group) {
+        return GroupRecovery.emptyCommand(group, id.replica(), hold.directory().path().toString());
+    }
+
+    /**
+     * Deletes a replica that was never in a group, or that has only this backup, so that a restore
+     * can be repeated. Throws a {@link StartupException} if the replica has any other data.
+     */
+    public void makeRoom(BackupHeader saved) {
+        String group = saved.group();
+        if (persistenceIds(database).contains(Journal.persistenceId(group, id.replica()))) {
+            ReplicaState state = state(group);
+            boolean blank = state.log().isEmpty() && state.founding().isEmpty();
+            if (!blank && !hasOnly(state, saved.snapshot())) requireRoom(group);
+        }
+        empty(group);
+    }
+
+    private static boolean hasOnly(ReplicaState state, Snapshot saved) {
+        return state.isRecoverySource()
+                && state.snapshot()
+                        .filter(own -> own.content().equals(saved.content()))
+                        .filter(own -> own.at().equals(state.log().lastId()))
+                        .isPresent();
+    }
+
+    /** All that this node has of the group that the operator named, if that has partitions. */
+    public StoredPartitions stored() {
+        Path directory = hold.directory().path();
+        return StoredPartitions.of(
+                new StoredPartitions.Place(id.group(), id.replica(), directory, database),
+                new RestoredGroups(directory).names());
     }
 
     private static void requireData(Database database, GroupReplica id, boolean orPartitions) {
@@ -284,10 +343,7 @@ public final class StoppedNode implements AutoCloseable {
         } catch (CompletionException e) {
             throw new StartupException(
                     "the journal of replica %s cannot be read: %s. If it is damaged: %s"
-                            .formatted(
-                                    id.replica(),
-                                    e.getCause().getMessage(),
-                                    emptying(new GroupReplica(group, id.replica()))),
+                            .formatted(id.replica(), e.getCause().getMessage(), emptying(group)),
                     e);
         }
     }
@@ -312,9 +368,13 @@ public final class StoppedNode implements AutoCloseable {
 
     /** The number of partitions; 0 unless the group's replica is a placement table that has it. */
     public int partitions() {
+        return partitions(id.group());
+    }
+
+    /** Like {@link #partitions()}, for any group of this node. */
+    public int partitions(String group) {
         return StoredTable.partitions(
-                state(id.group()),
-                () -> ChunkStores.of(config).open(id.group(), id.replica(), ownership()));
+                state(group), () -> ChunkStores.of(config).open(group, id.replica(), ownership()));
     }
 
     /**
@@ -363,15 +423,15 @@ public final class StoppedNode implements AutoCloseable {
     public void restore(BackupHeader saved, DataInputStream in, LongConsumer progress)
             throws IOException {
         GroupReplica target = new GroupReplica(saved.group(), id.replica());
-        requireRoom(database, target);
+        requireRoom(target.group());
         state(target.group());
         Snapshot initial = GroupRecovery.asFirstEntry(saved.snapshot(), System.currentTimeMillis());
         BackupHeader header = new BackupHeader(saved.group(), saved.founding(), initial);
         try {
             Restoration.write(config, ownership(), target, header, in, progress);
         } catch (StartupException e) {
-            throw new StartupException(
-                    e.getMessage() + "; before you try again, run " + emptying(target), e);
+            empty(target.group());
+            throw e;
         }
         install(header);
     }
@@ -385,7 +445,7 @@ public final class StoppedNode implements AutoCloseable {
     public void restore(
             String group, BackupHeader former, LogPosition first, SnapshotRecords records) {
         GroupReplica target = new GroupReplica(group, id.replica());
-        requireRoom(database, target);
+        requireRoom(target.group());
         ChunkedSnapshot chunks =
                 Restoration.write(config, ownership(), target, first.id(), records);
         Founding old = former.founding();

@@ -20,6 +20,11 @@ public final class Rosters {
         return isOn(config, JOIN) || isReader(config);
     }
 
+    /** A group that started with one voter may have more members by now. */
+    public static boolean mayHavePeers(Config config) {
+        return mayJoin(config) || config.getStringList("akka.cluster.seed-nodes").size() > 1;
+    }
+
     /** Whether the replica is read-only: it never votes, and its node never leads. */
     public static boolean isReader(Config config) {
         return isOn(config, READER);

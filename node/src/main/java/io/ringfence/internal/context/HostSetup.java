@@ -3,6 +3,7 @@ package io.ringfence.internal.context;
 import akka.actor.setup.Setup;
 import akka.actor.typed.ActorSystem;
 import io.ringfence.persistence.Ownership;
+import java.util.List;
 import java.util.Optional;
 
 /** What the host of a node passes to each of its actor systems, besides the configuration. */
@@ -16,12 +17,12 @@ public final class HostSetup extends Setup {
         Ownership take() throws InterruptedException;
     }
 
-    private final int groups;
+    private final List<String> groups;
     private final Ownership ownership;
     private final Acquirer acquirer;
 
-    /** Takes the number of groups that will be started, and the current ownership. */
-    public HostSetup(int groups, Ownership ownership, Acquirer acquirer) {
+    /** Takes the names of the groups that will be started, and the current ownership. */
+    public HostSetup(List<String> groups, Ownership ownership, Acquirer acquirer) {
         this.groups = groups;
         this.ownership = ownership;
         this.acquirer = acquirer;
@@ -32,7 +33,7 @@ public final class HostSetup extends Setup {
         return system.settings().setup().get(HostSetup.class);
     }
 
-    public int groups() {
+    public List<String> groups() {
         return groups;
     }
 

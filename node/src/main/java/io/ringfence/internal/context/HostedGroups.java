@@ -22,7 +22,7 @@ public final class HostedGroups {
 
     public HostedGroups(ActorSystem<?> system) {
         this.system = system;
-        this.count = HostSetup.of(system).map(HostSetup::groups).orElse(1);
+        this.count = HostSetup.of(system).map(host -> host.groups().size()).orElse(1);
     }
 
     public synchronized void started(String group) {

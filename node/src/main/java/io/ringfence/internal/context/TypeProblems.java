@@ -71,7 +71,7 @@ public final class TypeProblems {
             List<? extends Group<?, ?, ?>> groups,
             Config config,
             Function<String, ReplicaState> stored) {
-        if (mayHavePeers(config)) return;
+        if (Rosters.mayHavePeers(config)) return;
         Optional<String> reason =
                 groups.stream()
                         .filter(group -> group.voters().size() == 1)
@@ -80,12 +80,6 @@ public final class TypeProblems {
         if (reason.isPresent() && groups.stream().allMatch(g -> isEmpty(g.name(), stored))) {
             throw new IllegalArgumentException(reason.get());
         }
-    }
-
-    /** A group that started with one voter may have more members by now. */
-    private static boolean mayHavePeers(Config config) {
-        return Rosters.mayJoin(config)
-                || config.getStringList("akka.cluster.seed-nodes").size() > 1;
     }
 
     private static boolean isEmpty(String group, Function<String, ReplicaState> stored) {

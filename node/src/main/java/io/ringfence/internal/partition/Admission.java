@@ -3,12 +3,16 @@ package io.ringfence.internal.partition;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.message.GroupActorMessage;
+import io.ringfence.persistence.Journal;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.partition.Layout;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,8 +30,11 @@ final class Admission {
     private final String zone;
     private final Layout layout;
 
-    /** What keeps this node from creating the table, but not from joining one that exists. */
-    private final Optional<String> unfit;
+    /** Keeps this node from creating the table, but not from joining one that exists. */
+    private final Optional<String> typeProblem;
+
+    /** Whether the data directory has a {@link RestoreMark}. */
+    private boolean marked;
 
     private boolean refused;
     private Set<String> awaited = Set.of();
@@ -47,9 +54,10 @@ final class Admission {
                                 ? KeySamples.of(host.machine())
                                 : new TreeMap<>(),
                         mark.map(RestoreMark::backup).orElse(""));
-        this.unfit =
-                mark.isPresent()
-                        ? mark.get().conflictWith(layout)
+        this.marked = mark.isPresent();
+        this.typeProblem =
+                marked
+                        ? Optional.empty()
                         : TypeProblems.rejectionReason(host.group(), host.machine());
     }
 
@@ -57,18 +65,39 @@ final class Admission {
     boolean admits(Placement placement) {
         if (refused) return false;
         boolean created = !placement.rows().isEmpty();
+        if (created && marked) {
+            Optional<String> older = startCheck().whyNotJoin(placement);
+            if (older.isPresent()) return refuse(older.get());
+        }
         boolean known = placement.knows(host.here(), zone, layout);
         Optional<String> refusal =
                 placement.refusal(host.here(), layout).filter(why -> created || known);
         if (refusal.isPresent()) return refuse(refusal.get());
         if (!known && isHost() && inFlight.isFree(this)) register(created);
         if (!created) logAwaited(placement);
+        if (created && marked) {
+            RestoreMark.delete(host.directory(), host.group());
+            marked = false;
+        }
         return created;
+    }
+
+    private StartCheck startCheck() {
+        StoredPartitions.Place place =
+                new StoredPartitions.Place(
+                        host.group(),
+                        ReplicaId.of(host.here()),
+                        host.directory(),
+                        Journal.database(host.system().settings().config()));
+        List<String> groups = HostSetup.of(host.system()).orElseThrow().groups();
+        return new StartCheck(StoredPartitions.of(place, groups), host.count(), host.voters());
     }
 
     /** An empty local replica does not show that the table is new, so that takes a current read. */
     private void register(boolean created) {
-        if (created || unfit.isEmpty()) {
+        Optional<String> unfit =
+                created ? Optional.empty() : startCheck().whyNotCreate().or(() -> typeProblem);
+        if (unfit.isEmpty()) {
             inFlight.run(
                     this,
                     table.submit(
@@ -98,9 +127,7 @@ final class Admission {
 
     private boolean refuse(String why) {
         refused = true;
-        String cause =
-                "%s cannot host the partitions of %s: %s"
-                        .formatted(host.here(), host.group(), why.replaceAll("\\R", " "));
+        String cause = StartCheck.refusal(host.here(), host.group(), why.replaceAll("\\R", " "));
         table.replica().actor().tell(new GroupActorMessage.BootstrapRejected(cause));
         return false;
     }

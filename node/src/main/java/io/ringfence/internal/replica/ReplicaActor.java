@@ -20,6 +20,7 @@ import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.client.Actors;
+import io.ringfence.internal.context.AwaitedGroups;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PermanentFailure;
 import io.ringfence.internal.context.PublishedState;
@@ -260,6 +261,13 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     /** Only a bootstrap makes it certain that the group is new: see {@link TypeProblems}. */
     private boolean refusesBootstrap(ReplicaState state, List<Message> messages) {
         if (!state.log().isEmpty()) return false;
+        AwaitedGroups awaited = AwaitedGroups.of(context.getSystem());
+        if (awaited.isAwaited(shared.group())) {
+            awaited.refusal(shared.group())
+                    .map(GroupActorMessage.BootstrapRejected::new)
+                    .ifPresent(siblings.group()::tell);
+            return true;
+        }
         Optional<String> refusal =
                 messages.stream()
                                 .anyMatch(

@@ -4,12 +4,12 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
-import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.Ownership;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Function;
 
 /** What differs between the host of an application and the host of the standalone server. */
 public interface NodeProgram {
@@ -33,12 +33,8 @@ public interface NodeProgram {
         return false;
     }
 
-    /**
-     * Called before the first actor system is created, and throws if the node must not start.
-     *
-     * @param stored reads this node's replica of the group with that name, and blocks
-     */
-    default void check(Function<String, ReplicaState> stored) {}
+    /** Called before the first actor system is created, and throws if the node must not start. */
+    default void check(Database database, Ownership ownership) {}
 
     /**
      * Creates the next actor system. Its name is a part of every node's address. Akka does not

@@ -81,7 +81,7 @@ public final class NodeRuntime {
                 StoredState.checkSizes(group, place.replica(), settings, running);
             }
         }
-        program.check(group -> StoredState.read(group, place.replica(), settings, running));
+        program.check(running, database.acquireOwnership(place));
         name.warnOfDnsCache();
         name.awaitAddress(settings, shutdown);
         place = name.place(settings);
@@ -167,8 +167,7 @@ public final class NodeRuntime {
     private ActorSystemRun start(Database running, Config settings, Ownership ownership)
             throws InterruptedException {
         HostSetup host =
-                new HostSetup(
-                        place.groups().size(), ownership, () -> database.reacquireOwnership(place));
+                new HostSetup(place.groups(), ownership, () -> database.reacquireOwnership(place));
         ActorSystemRun run;
         shutdown.beginCreation();
         try {

@@ -1,12 +1,7 @@
 package io.ringfence.persistence.journal;
 
-import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
-import io.ringfence.persistence.postgres.FileOwner;
-import java.io.IOException;
-import java.io.Reader;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -166,31 +161,15 @@ public final class StoreRecord {
 
     private Optional<Properties> read() {
         Path file = directory.resolve(FILE);
-        if (!Files.exists(file)) return Optional.empty();
-        Properties record = new Properties();
-        try (Reader reader = Files.newBufferedReader(file)) {
-            record.load(reader);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new StartupException(file + " cannot be read: " + e, e);
-        }
-        if (List.of(NONE, EMBEDDED, EXTERNAL).contains(record.getProperty(KIND, ""))) {
-            return Optional.of(record);
+        Optional<Properties> record = new PropertiesFile(file).read();
+        if (record.isEmpty() || is(record, NONE) || is(record, EMBEDDED) || is(record, EXTERNAL)) {
+            return record;
         }
         throw new StartupException(
                 file + " is damaged: delete it, and the node looks for its data in the database");
     }
 
-    /** An unchanged record is not written again, so a node starts on a full disk too. */
     private void write(Properties record) {
-        if (read().equals(Optional.of(record))) return;
-        Path file = directory.resolve(FILE);
-        try {
-            StringWriter text = new StringWriter();
-            record.store(text, "Where the journal of this directory's replica is.");
-            DurableFile.write(file, text.toString());
-            FileOwner.inherit(file);
-        } catch (IOException e) {
-            throw new StartupException(file + " cannot be written: " + e, e);
-        }
+        new PropertiesFile(directory.resolve(FILE)).write(record);
     }
 }

@@ -29,7 +29,9 @@ public record Layout(
                             + partitions
                             + " partitions, but the cluster has "
                             + count
-                            + ". The number of partitions cannot change in place; for entities, see"
+                            + ". Start it with withPartitions("
+                            + count
+                            + "). The number cannot change in place; for entities, see"
                             + " ringfence restore --partitions");
         }
         for (var each : keys.entrySet()) {
@@ -55,7 +57,8 @@ public record Layout(
                         + source()
                         + ", but other nodes from "
                         + other.source()
-                        + ". Restore the same backup on every initial node");
+                        + ". Stop all nodes, and restore the same backup on every initial node,"
+                        + " also where it was restored before");
     }
 
     private String source() {

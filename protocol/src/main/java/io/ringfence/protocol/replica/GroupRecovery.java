@@ -64,11 +64,17 @@ public final class GroupRecovery {
 
     /** The command that deletes one replica's data, and no other replica on its node. */
     public static String emptyCommand(String group, ReplicaId replica) {
+        return emptyCommand(group, replica, "DIR");
+    }
+
+    /** Like the other overload, for a data directory that is known. */
+    public static String emptyCommand(String group, ReplicaId replica, String directory) {
         return "ringfence empty-replica --group "
                 + group
                 + " --replica "
                 + replica
-                + " --data-dir DIR";
+                + " --data-dir "
+                + (directory.contains(" ") ? '"' + directory + '"' : directory);
     }
 
     /** The term that the new group continues from. */

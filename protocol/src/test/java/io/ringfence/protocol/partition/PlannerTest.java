@@ -209,6 +209,6 @@ class PlannerTest {
         assertThat(table.refusal("r2", empty))
                 .get()
                 .asString()
-                .contains("Restore the same backup on every initial node");
+                .contains("restore the same backup on every initial node");
     }
 }

@@ -7,11 +7,13 @@ import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.LoadedSettings;
+import io.ringfence.internal.partition.RestoreMark;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.inspection.InspectionFailure;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +30,9 @@ import picocli.CommandLine.Option;
                 + " 1."
         })
 public final class EmptyReplicaCommand extends LocalCommand {
+    private static final String CONTINUE =
+            "Nothing is changed yet. To continue, repeat this command with --yes.";
+
     private final Console console;
     private final LoadedSettings settings;
 
@@ -41,6 +46,13 @@ public final class EmptyReplicaCommand extends LocalCommand {
     private Path dataDirectory;
 
     @Mixin private NodeCommand.DatabaseOptions database;
+
+    @Option(
+            names = "--all-partitions",
+            description =
+                    "For a group with partitions: delete all that the node has of it, as before a"
+                            + " restore into the same database.")
+    private boolean allPartitions;
 
     @Option(names = "--yes", description = "Do it.")
     private boolean yes;
@@ -56,6 +68,7 @@ public final class EmptyReplicaCommand extends LocalCommand {
         GroupReplica id = validated(replica::toGroupReplica);
         Optional<Database> external = validated(database::database);
         try (StoppedNode node = StoppedNode.open(id, dataDirectory, external, settings.file())) {
+            if (allPartitions) return emptyAll(node, id);
             node.requireData();
             if (!yes) return preview(node, id);
             node.empty(id.group());
@@ -71,6 +84,27 @@ public final class EmptyReplicaCommand extends LocalCommand {
         }
     }
 
+    /** The table goes last, so that no partition is bootstrapped empty after an interruption. */
+    private int emptyAll(StoppedNode node, GroupReplica id) {
+        List<String> names = node.stored().names();
+        String all = String.join(", ", names);
+        if (!yes) {
+            console.out()
+                    .printf(
+                            "%s has replicas of %s.%nEntries that are in no backup and on no other"
+                                    + " node would be lost permanently.%n%s%n",
+                            id.replica(), all, CONTINUE);
+            return Exit.REJECTED;
+        }
+        RestoreMark.delete(dataDirectory, id.group());
+        names.forEach(node::empty);
+        console.out()
+                .printf(
+                        "The replicas of %s on %s are empty. Nothing else was changed.%n",
+                        all, id.replica());
+        return Exit.OK;
+    }
+
     private int preview(StoppedNode node, GroupReplica id) {
         console.out()
                 .printf(
@@ -84,8 +118,7 @@ public final class EmptyReplicaCommand extends LocalCommand {
                 .println(
                         "group serves without it, or after you have recovered the group from"
                                 + " another replica.");
-        console.out()
-                .println("Nothing is changed yet. To continue, repeat this command with --yes.");
+        console.out().println(CONTINUE);
         return Exit.REJECTED;
     }
 

@@ -7,15 +7,17 @@ import io.ringfence.app.command.Console;
 import io.ringfence.app.command.internal.FrozenBackup;
 import io.ringfence.app.command.support.BackupSet;
 import io.ringfence.internal.partition.RestoreMark;
+import io.ringfence.internal.partition.RestoredGroups;
+import io.ringfence.internal.partition.StoredPartitions;
+import io.ringfence.internal.store.EntityDirectory;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.StartupException;
-import io.ringfence.protocol.partition.FirstRows;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Restores the partitions of a {@link BackupSet} of which one node is the first.
@@ -52,31 +54,77 @@ record PartitionsRestore(
         }
     }
 
+    /**
+     * Throws a {@link StartupException} if the node has anything of the group that this restore may
+     * not replace. It replaces an earlier restore, unless a partition has run since.
+     */
+    static void requireRoom(StoppedNode node) {
+        StoredPartitions stored = node.stored();
+        StoredPartitions.Place place = stored.place();
+        boolean unused =
+                RestoreMark.read(place.directory(), place.group())
+                        .filter(RestoreMark::unused)
+                        .isPresent();
+        if (stored.names().isEmpty()) {
+            requireNoEntityFiles(place);
+        } else if (unused ? node.partitions() > 0 : !isBlank(stored, node)) {
+            throw new StartupException(
+                    ("%s already has data of the group %s: the replicas of %s. To keep that data,"
+                                    + " restore into %s. To delete it, run %s, and restore again")
+                            .formatted(
+                                    place.database(),
+                                    place.group(),
+                                    String.join(", ", stored.names()),
+                                    place.database().files().isPresent()
+                                            ? "a new data directory"
+                                            : "a new data directory and an empty database",
+                                    place.emptyCommand()));
+        }
+    }
+
+    /** The node has started without the group, which was not bootstrapped. */
+    private static boolean isBlank(StoredPartitions stored, StoppedNode node) {
+        return stored.partitions().isEmpty() && node.state().founding().isEmpty();
+    }
+
+    private static void requireNoEntityFiles(StoredPartitions.Place place) {
+        for (int p = 0; p < Partition.COUNT_MAX; p++) {
+            String name = Partition.name(place.group(), p);
+            Path files = EntityDirectory.of(place.directory(), name).path();
+            if (!Files.exists(files)) continue;
+            throw new StartupException(
+                    files
+                            + " has entities of an earlier group, whose journal is in another"
+                            + " database: name a new data directory");
+        }
+    }
+
     /** The node is marked as incomplete until all of its partitions are written. */
     void into(StoppedNode node, Path dataDirectory) throws IOException {
-        List<Integer> own =
-                IntStream.range(0, count)
-                        .filter(p -> FirstRows.firstNode(p, voters).equals(table.replica().name()))
-                        .boxed()
-                        .toList();
-        new RestoreMark("", count, voters).write(dataDirectory, table.group());
+        RestoreMark complete = new RestoreMark(set.id(), count, voters, true);
+        List<Integer> own = complete.partitionsOf(table.replica().name());
+        new RestoredGroups(dataDirectory).restoring(table.group());
+        new RestoreMark("", count, voters, true).write(dataDirectory, table.group());
+        node.stored().names().forEach(node::empty);
         Console.Progress progress = console.progress("partitions restored", own.size());
         for (int i = 0; i < own.size(); i++) {
             restore(own.get(i), node);
             progress.at(i + 1L);
         }
         TableRestore.write(set, node);
-        new RestoreMark(set.id(), count, voters).write(dataDirectory, table.group());
+        complete.write(dataDirectory, table.group());
         console.out()
                 .printf(
                         "%s has %d of the %d partitions of the group %s, from the backup"
-                            + " %s.%nRestore that backup on each of %s, and then start them. They"
-                            + " copy the other replicas from one another.%n",
+                            + " %s.%nRestore that backup on each of %s, and any other group of"
+                            + " these nodes into the same directories. Then start the nodes with %d"
+                            + " partitions. They copy the other replicas from one another.%n",
                         table.replica(),
                         own.size(),
                         count,
                         table.group(),
                         set.id(),
-                        String.join(", ", voters));
+                        String.join(", ", voters),
+                        count);
     }
 }

@@ -15,6 +15,7 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Input;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.LoadedSettings;
+import io.ringfence.internal.partition.RestoredGroups;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.Database;
@@ -28,10 +29,12 @@ import io.ringfence.protocol.replica.ReplicaState;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
@@ -392,7 +395,7 @@ public final class RecoveryCommands {
                                         + " 'ringfence empty-replica'.%n",
                                 chosen.replica(), header.group(), header.snapshot().at());
                 return Exit.OK;
-            } catch (IOException | StartupException e) {
+            } catch (IOException | UncheckedIOException | StartupException e) {
                 throw new CommandFailure(Exit.REJECTED, "not restored: " + e.getMessage());
             }
         }
@@ -427,23 +430,34 @@ public final class RecoveryCommands {
                         new PartitionsRestore(
                                 console, set, table, nodes, count, FrozenBackup.of(set));
                 try (StoppedNode node =
-                        StoppedNode.create(table, dataDirectory, external, settings.file())) {
+                        StoppedNode.extend(
+                                table,
+                                dataDirectory,
+                                external,
+                                settings.file(),
+                                PartitionsRestore::requireRoom)) {
                     restore.into(node, dataDirectory);
                 }
                 return Exit.OK;
-            } catch (IOException | StartupException e) {
+            } catch (IOException | UncheckedIOException | StartupException e) {
                 throw new CommandFailure(Exit.REJECTED, "not restored: " + e.getMessage());
-            } catch (CompletionException e) {
+            } catch (CompletionException | ChunkFailure.Unavailable e) {
                 throw unknown(e);
             }
         }
 
-        private static CommandFailure unknown(CompletionException failure) {
+        private static boolean isPartition(StoppedNode node, BackupHeader header) {
+            int dash = header.group().lastIndexOf('-');
+            if (!header.group().matches(".+-\\d\\d?")) return false;
+            return Integer.parseInt(header.group().substring(dash + 1))
+                    < node.partitions(header.group().substring(0, dash));
+        }
+
+        private static CommandFailure unknown(RuntimeException failure) {
             return new CommandFailure(
                     Exit.UNKNOWN,
-                    "it may be restored or not: run the command again, with a new data directory or"
-                            + " after 'ringfence empty-replica': "
-                            + failure.getCause().getMessage());
+                    "it may be restored or not: run the command again: "
+                            + Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
         }
 
         private void restore(
@@ -455,14 +469,21 @@ public final class RecoveryCommands {
             long total = header.chunks().bytes() / MEGABYTE;
             Console.Progress progress = console.progress("MB restored", total);
             try (StoppedNode node =
-                    StoppedNode.extend(chosen, dataDirectory, external, settings.file())) {
+                    StoppedNode.extend(
+                            chosen,
+                            dataDirectory,
+                            external,
+                            settings.file(),
+                            opened -> opened.makeRoom(header))) {
+                if (!isPartition(node, header))
+                    new RestoredGroups(dataDirectory).restoring(header.group());
                 node.restore(
                         header,
                         in,
                         bytes -> {
                             if (bytes / MEGABYTE < total) progress.at(bytes / MEGABYTE);
                         });
-            } catch (CompletionException e) {
+            } catch (CompletionException | ChunkFailure.Unavailable e) {
                 throw unknown(e);
             }
         }

@@ -1,0 +1,168 @@
+package io.ringfence.app.command;
+
+import static io.ringfence.TestMember.TIMEOUT;
+import static io.ringfence.TestMember.done;
+import static io.ringfence.app.command.RestoreScene.assertFilled;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.Group;
+import io.ringfence.Ledger;
+import io.ringfence.LedgerHosts;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.entities.Shop.Stock;
+import io.ringfence.machines.AtomicCounter;
+import io.ringfence.machines.CounterCommand;
+import io.ringfence.machines.CounterReply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** All groups of a node are restored into one directory, and none starts empty by mistake. */
+@Tag("ci")
+class RestoreGroupsTest {
+    private static final Group<?, ?, ?> SHOP =
+            Group.of("shop", new Stock()).withPartitions(2).withVoters("r1");
+    private static final Group<?, ?, ?> DEPOT = Group.of("depot", new Stock()).withVoters("r1");
+    private static final Group<?, Ledger.Command, Ledger.Totals> LEDGER =
+            Group.of("ledger", new Ledger()).withPartitions(2).withVoters("r1");
+
+    /** Its name looks like that of a partition. */
+    private static final Group<?, CounterCommand, CounterReply> COUNTER = counter("shop-7", "r1");
+
+    @TempDir static Path root;
+
+    private static RestoreScene scene;
+
+    @BeforeAll
+    static void backUpFourGroups() throws InterruptedException {
+        scene = new RestoreScene(root, "r1");
+        ReplicaHost<?, ?> host = scene.start(all("old"));
+        scene.fill(SHOP, 1);
+        scene.fill(DEPOT, 2);
+        LedgerHosts.transfer(host.partitioned(LEDGER), 5);
+        add(host, COUNTER, 3);
+        for (String group : List.of("shop", "depot", "ledger", "shop-7")) {
+            scene.backUp(group, group);
+        }
+        scene.stop();
+    }
+
+    @AfterAll
+    static void closeTheScene() {
+        scene.close();
+    }
+
+    @AfterEach
+    void stopTheNodes() {
+        scene.stop();
+    }
+
+    @Test
+    void theGroupsAreRestoredInAnyOrderAndTheNodeNamesWhatIsWrong() throws Exception {
+        ReplicaSetup<?, ?> node = all("any-order");
+        restore(node, "depot");
+        restore(node, "shop-7");
+        restore(node, "shop-7");
+        assertThat(scene.refused(node))
+                .contains("has no data of the group shop, ledger", "start-empty = [shop, ledger]");
+        restore(node, "ledger");
+        interruptRestoreOfShop(node);
+        assertThat(scene.refused(node)).contains("did not complete: run ringfence restore again");
+        restore(node, "shop");
+
+        Group<?, ?, ?> one = SHOP.withPartitions(1);
+        Group<?, ?, ?> none = new Group<>("ledger", LEDGER.machine(), List.of("r1"));
+        assertThat(scene.refused(scene.setup("any-order", "r1", DEPOT, one, COUNTER)))
+                .contains("restored with 2 partitions, but it is started with 1")
+                .contains("withPartitions(2)");
+        assertThat(scene.refused(scene.setup("any-order", "r1", DEPOT, none)))
+                .contains("started with none", "withPartitions(2)");
+        assertThat(scene.refused(scene.setup("any-order", "r1", DEPOT.withVoters("r1", "r2"))))
+                .contains("Start it with the voters r1,");
+
+        ReplicaHost<?, ?> host = scene.start(node);
+        assertFilled(host, SHOP, 1);
+        assertFilled(host, DEPOT, 2);
+        assertThat(add(host, COUNTER, 0)).isEqualTo(3);
+        scene.await(
+                () ->
+                        assertThat(LedgerHosts.totals(host.partitioned(LEDGER)))
+                                .isEqualTo(Ledger.Totals.after(5)));
+        scene.stop();
+
+        assertThat(scene.refused(scene.setup("any-order", "r1", DEPOT, one)))
+                .contains("its data has 2 partitions", "withPartitions(2)");
+        assertThat(scene.offline(Exit.REJECTED, node, "restore", scene.path("shop")))
+                .contains("the replicas of shop-0, shop-1, shop.");
+    }
+
+    /** The restore fails after its partitions, because it cannot delete a former file. */
+    private static void interruptRestoreOfShop(ReplicaSetup<?, ?> node) throws IOException {
+        restore(node, "shop");
+        Path obstacle = node.directory().resolve("entities/shop-1/obstacle/file");
+        Files.createDirectories(obstacle);
+        scene.offline(Exit.REJECTED, node, "restore", scene.path("shop"));
+        Files.delete(obstacle);
+    }
+
+    @Test
+    void aMissingGroupStartsEmptyOnRequestAndALaterOneWithout() throws Exception {
+        ReplicaSetup<?, ?> node = scene.setup("asked", "r1", COUNTER, DEPOT);
+        restore(node, "shop-7");
+        assertThat(scene.refused(node)).contains("ringfence.start-empty = [depot]");
+
+        scene.start(RestoreScene.with("ringfence.start-empty = [depot]", node));
+        scene.fill(DEPOT, 5);
+        scene.stop();
+
+        var added = counter("added", "r1");
+        ReplicaHost<?, ?> host = scene.start(node.withGroup(added));
+        assertThat(add(host, added, 1)).isEqualTo(1);
+        assertFilled(host, DEPOT, 5);
+    }
+
+    @Test
+    void oneRestoredNodeKeepsTheOthersFromStartingAGroupEmpty() throws Exception {
+        var counter = counter("shop-7", "r1", "r2", "r3");
+        var other = counter("other", "r1", "r2", "r3");
+        try (RestoreScene three = new RestoreScene(root, "r1", "r2", "r3")) {
+            restore(three.setup("three", "r1", counter), "shop-7");
+            for (String node : counter.voters()) {
+                three.start(three.setup("three", node, counter, other));
+            }
+
+            three.awaitUnready("r1", "has no data of the group other");
+            assertThat(add(three.host("r2"), counter, 0)).isEqualTo(3);
+            var replica = three.host("r2").group(other).handle();
+            assertThat(replica.thenCompose(own -> own.status()).toCompletableFuture().join())
+                    .matches(status -> status.groupId().isEmpty());
+        }
+    }
+
+    private static ReplicaSetup<?, ?> all(String generation) {
+        return scene.setup(generation, "r1", SHOP, DEPOT, LEDGER, COUNTER);
+    }
+
+    private static void restore(ReplicaSetup<?, ?> node, String group) {
+        scene.offline(Exit.OK, node, "restore", scene.path(group), "--group", group);
+    }
+
+    private static Group<?, CounterCommand, CounterReply> counter(String name, String... voters) {
+        return Group.of(name, AtomicCounter.machine()).withVoters(voters);
+    }
+
+    private static long add(
+            ReplicaHost<?, ?> host, Group<?, CounterCommand, CounterReply> counter, long more) {
+        var reply = done(host.group(counter).submit(new CounterCommand.Add(more), TIMEOUT));
+        return ((CounterReply.Value) reply).value();
+    }
+}

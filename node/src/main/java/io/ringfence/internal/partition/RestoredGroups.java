@@ -1,0 +1,51 @@
+package io.ringfence.internal.partition;
+
+import io.ringfence.persistence.journal.PropertiesFile;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The file with the groups that a restored node is expected to have: those that were restored, and
+ * those of its first start afterwards. A group that a later release adds is not among them.
+ */
+public record RestoredGroups(Path directory) {
+    private static final String GROUPS = "groups";
+    private static final String STARTED = "started";
+
+    private PropertiesFile file() {
+        return new PropertiesFile(directory.resolve("restored.properties"));
+    }
+
+    /** Empty if the directory was never restored. */
+    public SortedSet<String> names() {
+        return new TreeSet<>(
+                file().read().stream()
+                        .flatMap(read -> Stream.of(read.getProperty(GROUPS, "").split(",")))
+                        .toList());
+    }
+
+    /** Called before the restore of a whole group writes anything. */
+    public void restoring(String group) {
+        write(List.of(group), false);
+    }
+
+    /** Called at each start of the node, with all its groups. */
+    public void starting(Collection<String> groups) {
+        boolean first =
+                file().read()
+                        .filter(read -> !Boolean.parseBoolean(read.getProperty(STARTED)))
+                        .isPresent();
+        if (first) write(groups, true);
+    }
+
+    private void write(Collection<String> more, boolean started) {
+        SortedSet<String> all = names();
+        all.addAll(more);
+        file().write(Map.of(GROUPS, String.join(",", all), STARTED, Boolean.toString(started)));
+    }
+}
