@@ -18,6 +18,7 @@ import io.ringfence.OwnershipSetup;
 import io.ringfence.Settings;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.Backlogs;
 import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.internal.compat.LaterCommands;
@@ -63,6 +64,7 @@ import io.ringfence.internal.replica.ChangeHistory;
 import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.Storage;
 import io.ringfence.internal.replica.StoredState;
+import io.ringfence.internal.replica.WaitingValues;
 import io.ringfence.internal.store.EntityDirectory;
 import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.machines.Suite;
@@ -90,6 +92,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Starts the groups of one node, and holds what they share. */
 public final class NodeGroups {
@@ -166,7 +169,7 @@ public final class NodeGroups {
                             + " is Partitioned: call Group.withPartitions, and start it with a"
                             + " ReplicaHost");
         }
-        return local(group, () -> types(group));
+        return local(group, () -> checked(types(group), group.machine(), List.of(group.name())));
     }
 
     private <S, C, R> LocalGroupHandle<C, R> local(
@@ -203,6 +206,22 @@ public final class NodeGroups {
                         .formatted(group.name(), needed, GuestConfig.FRAME));
     }
 
+    /** Refuses the release if it cannot read what waits in this node's replicas of those groups. */
+    private GroupTypes checked(
+            GroupTypes types, StateMachine<?, ?, ?> machine, List<String> groups) {
+        Optional<Ownership> ownership = data.current().map(DataOwnership.Held::ownership);
+        if (ownership.isPresent() && machine instanceof EventSourcedMachine<?, ?, ?, ?> sourced) {
+            ReplicaId replica = settings.replica();
+            new WaitingValues(
+                            system,
+                            replica,
+                            types,
+                            group -> chunkStores.open(group, replica, ownership.get()))
+                    .check(sourced, groups);
+        }
+        return types;
+    }
+
     /** For each group: why this release is refused, once its replica has read its journal. */
     public synchronized List<CompletionStage<Optional<String>>> verdicts() {
         return List.copyOf(verdicts);
@@ -225,7 +244,11 @@ public final class NodeGroups {
                 system.settings().config());
         TypeProblems.log(group);
         GroupTypes types = types(group);
-        var table = local(tableOf(group), types::forTable);
+        List<String> names =
+                IntStream.range(0, group.partitions())
+                        .mapToObj(number -> Partition.name(group.name(), number))
+                        .toList();
+        var table = local(tableOf(group), () -> checked(types.forTable(), group.machine(), names));
         hosted.tableStarted();
         GroupTypes activated = table.running().shared().types();
         NodePartitions<C, R> partitions =

@@ -136,6 +136,22 @@ public final class TypeComparison {
         return new TypeShape(release.text(), kept);
     }
 
+    /**
+     * The group's shape as a partition with that active one takes it. The partition's data keeps
+     * its meaning, also if the placement table has lost a default in a restore or a recovery.
+     */
+    public static TypeShape followed(TypeShape group, TypeShape active) {
+        if (group.hasTypesOf(active)) return active;
+        TypeComparison comparison = of(group, active);
+        SortedMap<String, String> kept = new TreeMap<>(group.defaults());
+        for (Map.Entry<String, String> same : comparison.counterparts().entrySet()) {
+            String value = active.defaults().get(same.getValue());
+            if (value != null) kept.put(same.getKey(), value);
+            else if (!comparison.written.hasInitialValue(same.getKey())) kept.remove(same.getKey());
+        }
+        return new TypeShape(group.text(), kept);
+    }
+
     /** A type that several roles share has its gaps in each of them. */
     public List<Gap> gaps() {
         return List.copyOf(gaps);

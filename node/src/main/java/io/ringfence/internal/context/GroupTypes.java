@@ -13,6 +13,7 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.message.Local.GroupRelease;
+import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeReaders;
 import java.util.List;
 import java.util.Optional;
@@ -132,7 +133,7 @@ public final class GroupTypes {
         TypeShape all = groupRelease().map(GroupRelease::shape).orElse(TypeShape.NONE);
         if (all.isEmpty() || all.hasTypesOf(own)) return own;
         return own.isEmpty() || release.additions(all).size() < release.additions(own).size()
-                ? all
+                ? TypeComparison.followed(all, own)
                 : own;
     }
 
@@ -187,7 +188,13 @@ public final class GroupTypes {
         return true;
     }
 
-    private void refuse(String why) {
+    /** Whether this release reads that shape only because it has retired some of its names. */
+    public boolean retires(TypeShape shape) {
+        return release.retires(shape) && reads(shape);
+    }
+
+    /** Stops the replica, or keeps it from starting. */
+    public void refuse(String why) {
         refusal.complete(
                 "this release is refused, because it cannot read what the group may have stored: "
                         + why);
@@ -211,7 +218,10 @@ public final class GroupTypes {
 
     /** What a leader with those readers may commit. */
     public TypeLimits limits(TypeReaders readers) {
-        return new TypeLimits(readers, written.gate(readers.shapes()));
+        return new TypeLimits(
+                readers,
+                written.gate(readers.shapes()),
+                readers.shapes().stream().anyMatch(release::retires));
     }
 
     /** See {@link ReleaseTypes#commonReplies}. */

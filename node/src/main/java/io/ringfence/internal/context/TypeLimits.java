@@ -9,8 +9,12 @@ import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.types.TypeReaders;
 import java.util.Optional;
 
-/** Says why a command or a decision has to wait until other nodes are upgraded (ADR 0072). */
-public record TypeLimits(TypeReaders readers, TypeGate gate) {
+/**
+ * Says why a command or a decision has to wait until other nodes are upgraded (ADR 0072).
+ *
+ * @param retiring whether other nodes may still send what the leader's release has retired
+ */
+public record TypeLimits(TypeReaders readers, TypeGate gate, boolean retiring) {
     /** For a command that the log stores. */
     Optional<String> ofCommand(Object command) {
         return why("the command", ReleaseTypes.COMMANDS, command);
@@ -43,6 +47,14 @@ public record TypeLimits(TypeReaders readers, TypeGate gate) {
 
     /** Present if the command that the leader failed to decode may be one of a later release. */
     public Optional<String> ofUndecodable(Throwable failure) {
+        // A message stays with its sender, whose next release is then refused. A parked one might
+        // be noticed by no node.
+        if (retiring) {
+            return Optional.of(
+                    "the leader's release cannot read the command, and has names in retired() that"
+                            + " other nodes still use: "
+                            + ExceptionText.message(failure));
+        }
         return TypeGate.unknownName(failure)
                 .map(
                         name ->

@@ -1,6 +1,10 @@
 package io.ringfence.internal.replica;
 
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.RecoveryFailed;
@@ -19,6 +23,7 @@ import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -63,6 +68,33 @@ public final class StoppedReplica implements AutoCloseable {
                 new StoppedReplica(system, Roster.of(group, replica.name()), recovered);
         opened.failOnTermination(recovered);
         return opened;
+    }
+
+    /**
+     * Reads the journal in the node's own actor system, before the replica starts there. Blocks.
+     *
+     * @throws CompletionException if the journal cannot be read
+     */
+    static ReplicaState read(ActorSystem<?> node, String group, ReplicaId replica) {
+        CompletableFuture<ReplicaState> recovered = new CompletableFuture<>();
+        String journal = Journal.pluginIn(node.settings().config(), group, replica).orElseThrow();
+        Behavior<Boolean> reader =
+                Behaviors.setup(
+                        context -> {
+                            context.spawnAnonymous(new Shell(group, replica, journal, recovered));
+                            context.pipeToSelf(recovered, (state, failure) -> true);
+                            return Behaviors.receive(Boolean.class)
+                                    .onAnyMessage(done -> Behaviors.stopped())
+                                    .onSignal(PostStop.class, signal -> fail(recovered))
+                                    .build();
+                        });
+        node.systemActorOf(reader, SYSTEM + "-" + UUID.randomUUID(), Props.empty());
+        return recovered.join();
+    }
+
+    private static Behavior<Boolean> fail(CompletableFuture<ReplicaState> waiting) {
+        waiting.completeExceptionally(new IllegalStateException("the journal cannot be used"));
+        return Behaviors.same();
     }
 
     /** Fails the future when the actor system terminates. */

@@ -51,7 +51,9 @@ final class LeaderVersions {
                         version,
                         format,
                         reorders,
-                        taken ? shape : TypeComparison.activated(shape, log.shape())));
+                        taken
+                                ? TypeComparison.followed(shape, log.shape())
+                                : TypeComparison.activated(shape, log.shape())));
     }
 
     /** What all members support. */

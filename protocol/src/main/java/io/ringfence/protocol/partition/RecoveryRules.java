@@ -4,17 +4,22 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.GroupId;
 import io.ringfence.protocol.Incarnation;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.GroupRecovery;
 import io.ringfence.protocol.replica.ReplicaState;
+import io.ringfence.protocol.types.TypeComparison;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +107,46 @@ public final class RecoveryRules {
     public static List<Event> restoreTable(String nonce, long wallMillis) {
         Term term = GroupRecovery.firstEntryId(Term.ZERO, EntryId.ZERO, wallMillis).epoch();
         return List.of(new Event.Started(Incarnation.first(nonce)), new Event.TermAdvanced(term));
+    }
+
+    /**
+     * Like {@link #restoreTable}, for the one replica that the others take the backup's release
+     * from. It is the recovery source of a log with that one entry. Otherwise the table would take
+     * the running release for its first, which needs neither defaults nor a check.
+     *
+     * @param saved the positions of the backup's partitions
+     */
+    public static List<Event> restoreRelease(
+            GroupId table, ReplicaId replica, List<LogPosition> saved, long wallMillis) {
+        LogPosition newest = newest(saved);
+        if (newest.shape().isEmpty()) return restoreTable(table.nonce(), wallMillis);
+        Term term = GroupRecovery.firstEntryId(Term.ZERO, EntryId.ZERO, wallMillis).epoch();
+        Incarnation first = Incarnation.first(table.nonce());
+        Content release =
+                new Content.VersionRaised(newest.version(), newest.format(), false, newest.shape());
+        Entry entry = Entry.of(new EntryId(term, Index.of(1)), 0, release);
+        return List.of(
+                new Event.Started(first),
+                new Event.TermAdvanced(term),
+                new Event.GroupFounded(new Founding(table, term, only(replica, first))),
+                new Event.EntriesAppended(EntryId.ZERO, List.of(entry), Index.ZERO),
+                new Event.SetApart(table, first.next(), term.next()));
+    }
+
+    /** A backup may fall into an activation. Shapes have no order, but a later one reads more. */
+    private static LogPosition newest(List<LogPosition> all) {
+        List<TypeShape> shapes = all.stream().map(LogPosition::shape).distinct().toList();
+        return Collections.max(
+                all,
+                Comparator.comparingInt(LogPosition::format)
+                        .thenComparingInt(LogPosition::version)
+                        .thenComparingInt(each -> -unread(shapes, each.shape())));
+    }
+
+    private static int unread(List<TypeShape> shapes, TypeShape reader) {
+        return shapes.stream()
+                .mapToInt(each -> TypeComparison.of(each, reader).gaps().size())
+                .sum();
     }
 
     private static SortedMap<ReplicaId, Incarnation> only(ReplicaId voter, Incarnation as) {

@@ -205,6 +205,22 @@ class LeaderActivationTest {
         assertActive(group);
     }
 
+    /** Earlier builds restored the table without its shape, and the partitions with theirs. */
+    @Test
+    void aPartitionKeepsTheDefaultsThatItsTableHasLost() {
+        startPartition(with(B, Map.of("Order.b", "500")));
+
+        leader.restarted(C, R1, R2, R3)
+                .on(activated(with(C, Map.of("Order.a", "=1", "Order.c", "3"))));
+
+        assertActive(with(C, Map.of("Order.b", "500", "Order.c", "3")));
+    }
+
+    private static Program with(Program release, Map<String, String> defaults) {
+        TypeShape shape = new TypeShape(release.shape().text(), new TreeMap<>(defaults));
+        return new Program(false, release.version(), release.format(), shape, false);
+    }
+
     @Test
     void aNodeThatHasNotLearntOfAnActivationDoesNotUndoIt() {
         startPartition(B);

@@ -151,6 +151,13 @@ public final class ReleaseTypes {
         return retired;
     }
 
+    /** Whether that shape has a name that this release has retired. */
+    public boolean retires(TypeShape stored) {
+        return !retired.isEmpty()
+                && TypeComparison.of(stored, shape).gaps().stream()
+                        .anyMatch(gap -> retired.contains(gap.name()));
+    }
+
     /** Why this release must not run in a group with that shape: a sentence for each name. */
     public List<String> refusals(TypeShape stored) {
         if (shape.hasTypesOf(stored)) return lostDefaults(stored).toList();
