@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,8 +35,7 @@ import org.junit.jupiter.api.Test;
  */
 class PartitionedReleasesIT {
     private static final int PARTITIONS = 4;
-    private static final int FORMAT_BEFORE_SHAPES = 3;
-    private static final int FORMAT = 4;
+    private static final int FORMAT = 5;
 
     private static final String PARKED = "messages.parked";
 
@@ -58,7 +58,7 @@ class PartitionedReleasesIT {
 
     @BuildsAhead.Build
     static ReleasedBuild released() throws IOException {
-        return ReleasedBuild.of("95d03993");
+        return ReleasedBuild.get();
     }
 
     @AfterEach
@@ -68,10 +68,20 @@ class PartitionedReleasesIT {
 
     @Test
     @DisplayName(
-            "E12 E13 a group learns its first shape, and refuses a release without a field: no"
-                    + " transfer fails, and no dead letter is lost")
+            "E13 a group learns the shape of its builders and initial values, and refuses a release"
+                    + " without a field: no transfer fails, and no dead letter is lost")
     void noReleaseStopsATransfer() throws IOException {
-        Path earlierJar = released().jar();
+        upgradeFrom(released().jar(), 4);
+    }
+
+    @Test
+    @Tag("release")
+    @DisplayName("E12 a group of the last release without shapes learns its first shape")
+    void aGroupLearnsItsFirstShape() throws IOException {
+        upgradeFrom(ReleasedBuild.of("95d03993").jar(), 3);
+    }
+
+    private void upgradeFrom(Path earlierJar, int earlierFormat) throws IOException {
         Path jar = NodeProcess.jar();
         Application earlier = ledger.release(earlierJar, LedgerRelease.FIRST.compile(earlierJar));
         Application first = earlier.withJar(jar);
@@ -85,7 +95,7 @@ class PartitionedReleasesIT {
             snapshot();
             leaveDeadLetters();
             List<String> givenUp = attempts();
-            upgradeRingfence(first);
+            upgradeRingfence(first, earlierFormat);
             retryDeadLetters(givenUp);
             assertRefused("r4", withoutText);
             assertNothingWasLost();
@@ -157,7 +167,7 @@ class PartitionedReleasesIT {
     }
 
     /** While two nodes are down, messages wait, and pass from an earlier leader to a later one. */
-    private void upgradeRingfence(Application first) {
+    private void upgradeRingfence(Application first, int earlierFormat) {
         assertThat(ledger.first().process().ask("note", accounts.get(0))).startsWith("Done");
         replace("r1", first);
         List<Integer> unserved = partitionsOn("r3", "r4");
@@ -174,19 +184,17 @@ class PartitionedReleasesIT {
         cluster.start("r3", first);
         cluster.start("r4", first);
         pause("three nodes have this build");
-        awaitFormat(FORMAT_BEFORE_SHAPES);
+        awaitFormat(earlierFormat);
+        // The replicas of both builds compare their digests.
+        snapshot();
+        pause("both builds have taken snapshots");
 
         replace("r2", first);
         awaitFormat(FORMAT);
         // A start is refused by the node's own log, so the shape has to have arrived there.
         cluster.await(
                 "r4 has stored the shape",
-                () ->
-                        !cluster.node("r4")
-                                .get("/v1/status")
-                                .at("/rules/shape")
-                                .asText("")
-                                .isEmpty());
+                () -> cluster.node("r4").get("/v1/status").at("/rules/format").asInt() == FORMAT);
     }
 
     private void assertRefused(String replica, Application release) {
@@ -195,7 +203,9 @@ class PartitionedReleasesIT {
         NodeProcess refused = cluster.node(replica).process();
         assertThat(refused.exitCode(TestCluster.FORMING)).isOne();
         assertThat(String.join("\n", refused.errorOutput()))
-                .contains("the field Noted.text was removed or renamed: keep it", "retired()");
+                .contains("the field Noted.text was removed or renamed: keep it", "retired()")
+                .contains("the field Credited.cents was removed or renamed")
+                .contains("the field Debited.cents has gained an initial value");
         awaitTransfers();
     }
 

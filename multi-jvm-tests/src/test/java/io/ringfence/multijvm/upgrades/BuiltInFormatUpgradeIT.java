@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Upgrades the built-in state machine from the last build that keeps it in data format 0. */
 @Tag("release")
 class BuiltInFormatUpgradeIT {
-    private static final int NEWEST = 4;
+    private static final int NEWEST = 5;
     private static final ClusterPlan PLAN = ClusterPlan.three("format").withProfile("default");
 
     private final List<String> keys = new ArrayList<>();

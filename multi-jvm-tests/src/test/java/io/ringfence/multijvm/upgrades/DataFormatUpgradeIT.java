@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("release")
 class DataFormatUpgradeIT {
     private static final String BEFORE_FORMATS = "c9f8fa4d";
-    private static final int NEWEST = 4;
+    private static final int NEWEST = 5;
 
     /** A short tail, so that a replica that was down needs a snapshot. */
     private static final String[] SHORT_TAIL = {

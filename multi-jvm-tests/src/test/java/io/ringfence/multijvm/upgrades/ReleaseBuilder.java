@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ReleaseBuilder {
     /** What today's build has to go on with. A release puts its own here. */
-    static final String LAST_RELEASE = "95d03993";
+    static final String LAST_RELEASE = "2cfcc64f";
 
     private static final Path BUILDS = Path.of("target", "released").toAbsolutePath();
     private static final long STEP_MINUTES = 30;

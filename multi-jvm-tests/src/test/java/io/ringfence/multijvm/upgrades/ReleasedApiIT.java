@@ -12,17 +12,23 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javassist.ClassPool;
 import javassist.CtClass;
 import javassist.Modifier;
 import javassist.NotFoundException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that were written for the release still compile and link, as checked by japicmp. */
 class ReleasedApiIT {
@@ -49,30 +55,50 @@ class ReleasedApiIT {
                 .as("the release's jars; if one is missing, delete %s", released().root())
                 .anyMatch(jar -> jar.toString().contains("ringfence-spring-boot-starter"))
                 .anyMatch(jar -> jar.toString().contains("ringfence-testkit"));
-        assertThat(incompatibilities(released().root(), TODAY)).isEmpty();
+        assertThat(incompatibilities(jars(TODAY))).isEmpty();
     }
 
     @Test
-    void removedTypesAndMethodsAreReported() throws IOException {
-        assertThat(incompatibilities(TODAY, released().root()))
+    void removedTypesAndMethodsAreReported(@TempDir Path directory) throws Exception {
+        List<JApiCmpArchive> fewer = new ArrayList<>();
+        for (JApiCmpArchive each : jars(TODAY)) {
+            Path jar = each.getFile().orElseThrow().toPath();
+            if (!jar.getFileName().toString().startsWith("ringfence-api-")) continue;
+            Path copy = Files.copy(jar, directory.resolve("api.jar"));
+            removeRetired(copy);
+            fewer.add(new JApiCmpArchive(copy.toFile(), "n.a."));
+        }
+        assertThat(incompatibilities(fewer))
                 .contains("io.ringfence.PartitionStatus", "retired()")
                 .contains("io.ringfence.api.", "io.ringfence.app.", "io.ringfence.testkit.");
     }
 
-    /** The report of japicmp on the incompatible classes; empty if there are none. */
-    private static String incompatibilities(Path before, Path after) throws IOException {
+    private static void removeRetired(Path apiJar) throws Exception {
+        try (FileSystem jar = FileSystems.newFileSystem(apiJar)) {
+            Path file = jar.getPath("io/ringfence/api/StateMachine.class");
+            CtClass type =
+                    new ClassPool().makeClass(new ByteArrayInputStream(Files.readAllBytes(file)));
+            type.removeMethod(type.getDeclaredMethod("retired"));
+            Files.write(file, type.toBytecode());
+        }
+    }
+
+    /**
+     * The report of japicmp on the incompatible classes of today's jars; empty if there are none.
+     */
+    private static String incompatibilities(List<JApiCmpArchive> today) throws IOException {
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
-        options.setOldClassPath(List.of(new ReleasedBuild(before).jar().toString()));
-        options.setNewClassPath(List.of(new ReleasedBuild(after).jar().toString()));
+        options.setOldClassPath(List.of(released().jar().toString()));
+        options.setNewClassPath(List.of(new ReleasedBuild(TODAY).jar().toString()));
         // The application supplies Spring, so the jar of a node does not contain it.
         options.getIgnoreMissingClasses()
                 .setIgnoreMissingClassRegularExpression(
                         List.of(Pattern.compile("org\\.springframework\\..*")));
         options.getFilters().getExcludes().add((ClassFilter) ReleasedApiIT::isInternal);
         List<JApiClass> broken =
-                new JarArchiveComparator(options).compare(jars(before), jars(after));
+                new JarArchiveComparator(options).compare(jars(released().root()), today);
         Options report = Options.newDefault();
         report.setOutputOnlyModifications(true);
         // This also removes the members that are neither public nor protected.
