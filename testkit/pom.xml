@@ -65,6 +65,7 @@
             <id>ci</id>
             <properties>
                 <kotlin.version>2.1.0</kotlin.version>
+                <jacoco.version>0.8.12</jacoco.version>
             </properties>
             <build>
                 <plugins>
@@ -73,7 +74,7 @@
                         <artifactId>maven-dependency-plugin</artifactId>
                         <executions>
                             <execution>
-                                <!-- For KotlinTest: the compiler with its dependencies, which stay off the class path of the tests. -->
+                                <!-- For UserTools: the compilers and their plugins, which stay off the class path of the tests. -->
                                 <id>kotlin</id>
                                 <phase>process-test-resources</phase>
                                 <goals>
@@ -128,6 +129,43 @@
                                             <groupId>org.jetbrains.kotlinx</groupId>
                                             <artifactId>kotlinx-collections-immutable-jvm</artifactId>
                                             <version>0.3.8</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>org.jetbrains.kotlin</groupId>
+                                            <artifactId>kotlin-serialization-compiler-plugin-embeddable</artifactId>
+                                            <version>${kotlin.version}</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>org.jetbrains.kotlin</groupId>
+                                            <artifactId>kotlin-allopen-compiler-plugin-embeddable</artifactId>
+                                            <version>${kotlin.version}</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>org.jetbrains.kotlin</groupId>
+                                            <artifactId>kotlin-noarg-compiler-plugin-embeddable</artifactId>
+                                            <version>${kotlin.version}</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>org.jetbrains.kotlinx</groupId>
+                                            <artifactId>kotlinx-serialization-core-jvm</artifactId>
+                                            <version>1.7.3</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>org.projectlombok</groupId>
+                                            <artifactId>lombok</artifactId>
+                                            <version>1.18.36</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>org.jacoco</groupId>
+                                            <artifactId>org.jacoco.cli</artifactId>
+                                            <version>${jacoco.version}</version>
+                                            <classifier>nodeps</classifier>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>org.jacoco</groupId>
+                                            <artifactId>org.jacoco.agent</artifactId>
+                                            <version>${jacoco.version}</version>
+                                            <classifier>runtime</classifier>
                                         </artifactItem>
                                     </artifactItems>
                                 </configuration>

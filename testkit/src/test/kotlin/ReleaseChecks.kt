@@ -17,28 +17,28 @@ import kotlin.time.Duration
 import kotlin.time.Duration.Companion.seconds
 import org.assertj.core.api.Assertions.assertThat
 
+fun types(type: Class<*>) = MachineFormats.types(Last(type))
+
+fun shapeAfter(vararg releases: Class<*>) =
+    releases.fold(TypeShape.NONE) { active, each -> TypeComparison.activated(types(each).shape(), active) }
+
+inline fun <reified C : Any> inGroup(vararg earlier: Class<*>): StateMachine<String, C, String> {
+    val missing = types(C::class.java).missingFields(shapeAfter(*earlier))
+    return MachineFormats.with({ missing }, Last(C::class.java))
+}
+
+inline fun <reified C : Any> readAfter(json: String, vararg earlier: Class<*>) =
+    inGroup<C>(*earlier).codec().decodeCommand(json.toByteArray())
+
+inline fun <reified C : Any> refusals(vararg earlier: Class<*>) =
+    assertThat(types(C::class.java).refusals(shapeAfter(*earlier)).joinToString("\n"))
+
+inline fun <reified C : Any> waits(value: C, earlier: Class<*>) =
+    MachineFormats.types(inGroup<C>(earlier)).gate(listOf(shapeAfter(earlier)))
+        .unreadable(ReleaseTypes.COMMANDS, value).orElse("")
+
 /** What changes of Kotlin's types mean in a group that has a shape. */
 class ReleaseChecks {
-    private fun types(type: Class<*>) = MachineFormats.types(Last(type))
-
-    private fun shapeAfter(vararg releases: Class<*>) =
-        releases.fold(TypeShape.NONE) { active, each -> TypeComparison.activated(types(each).shape(), active) }
-
-    private inline fun <reified C : Any> inGroup(vararg earlier: Class<*>): StateMachine<String, C, String> {
-        val missing = types(C::class.java).missingFields(shapeAfter(*earlier))
-        return MachineFormats.with({ missing }, Last(C::class.java))
-    }
-
-    private inline fun <reified C : Any> readAfter(json: String, vararg earlier: Class<*>) =
-        inGroup<C>(*earlier).codec().decodeCommand(json.toByteArray())
-
-    private inline fun <reified C : Any> refusals(vararg earlier: Class<*>) =
-        assertThat(types(C::class.java).refusals(shapeAfter(*earlier)).joinToString("\n"))
-
-    private inline fun <reified C : Any> waits(value: C, earlier: Class<*>) =
-        MachineFormats.types(inGroup<C>(earlier)).gate(listOf(shapeAfter(earlier)))
-            .unreadable(ReleaseTypes.COMMANDS, value).orElse("")
-
     private val first = First.Grown::class.java
     private val second = Second.Grown::class.java
 
@@ -113,7 +113,7 @@ class ReleaseChecks {
         refusals<Unusable>(Id::class.java)
             .hasLineCount(7)
             .contains(listOf("required", "number").map { "Unusable.$it is not nullable and has no default" })
-            .contains(listOf("millis", "day", "key", "name").map { "Unusable.$it has a default that is not constant" })
+            .contains(listOf("millis", "day", "key", "name").map { "Unusable.$it has a default that is not known to be constant" })
             .contains("Unusable.length is not a parameter")
         refusals<Created>(Id::class.java).contains("Created.limit belongs to a class that a Jackson annotation")
     }

@@ -134,7 +134,13 @@ final class KotlinInstances extends ValueInstantiator.Delegating {
             DeserializationContext context, SettableBeanProperty argument, Property property)
             throws JsonMappingException {
         String stored = fields.stored(property);
-        if (stored != null) return fields.read(stored, argument.getType());
+        if (stored != null) {
+            Object value = fields.read(stored, argument.getType());
+            // Earlier builds stored the null from the constructor of the plugin no-arg.
+            return value == null && property.nonNull() && kotlin.hasDefault(property)
+                    ? DECLARED
+                    : value;
+        }
         boolean declared =
                 kotlin.hasDefault(property) || (property.parameter() < 0 && blank == null);
         boolean whole = fields.missing().use() == MissingFields.Use.WHOLE_REPLY;

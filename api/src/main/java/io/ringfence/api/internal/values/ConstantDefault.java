@@ -1,216 +1,360 @@
 package io.ringfence.api.internal.values;
 
-import java.io.DataInputStream;
+import io.ringfence.api.internal.values.ClassCode.Member;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
- * Evaluates the default of a Kotlin constructor's parameter from its bytecode. Calling the
- * constructor would need values for the other parameters, which its {@code init} blocks may reject.
- * The numbers are those of the Java Virtual Machine Specification, §4.4 and §6.5.
+ * Evaluates the default of a Kotlin constructor's parameter from its bytecode (ADR 0073). It
+ * follows the application's functions, constructors and constants, and calls only what {@link
+ * PureLibrary} lists. Calling the constructor would need values for the other parameters, and would
+ * not show where a value comes from.
  */
 final class ConstantDefault {
-    /** Methods and fields that may give the same result twice, and another on the next node. */
-    private static final Pattern VARYING =
-            Pattern.compile(
-                    "now|today.*|current.*|nanoTime|next[A-Z].*|random.*"
-                            + "|getenv|getProperty|systemDefault|getDefault");
+    private static final int STEPS_MAX = 100_000;
+    private static final int DEPTH_MAX = 50;
 
-    private final Class<?> owner;
-    private final List<Object> stack = new ArrayList<>();
-    private final Map<Integer, Object> locals = new HashMap<>();
-    private Object[] pool;
-    private ByteBuffer code;
-    private Object stored;
+    /** The instructions that this class runs itself; {@link Bytecode} runs the others. */
+    private static final int LOAD_THIS = 42;
 
-    private ConstantDefault(Class<?> owner) {
-        this.owner = owner;
+    private static final int FIRST_RETURN = 172;
+    private static final int RETURN = 177;
+    private static final int GET_STATIC = 178;
+    private static final int PUT_STATIC = 179;
+    private static final int GET_FIELD = 180;
+    private static final int PUT_FIELD = 181;
+    private static final int VIRTUAL = 182;
+    private static final int SPECIAL = 183;
+    private static final int STATIC = 184;
+    private static final int INTERFACE = 185;
+    private static final int DYNAMIC = 186;
+    private static final int NEW = 187;
+    private static final int THROW = 191;
+
+    /** Stands for an object until its constructor has been followed, and for a lambda. */
+    private static final class Draft {
+        private final Class<?> type;
+        private final Map<Field, Object> fields = new HashMap<>();
+
+        Draft(Class<?> type) {
+            this.type = type;
+        }
+    }
+
+    private final Map<Class<?>, ClassCode> classes = new HashMap<>();
+
+    /** So that a static field is one object, however often it is read. */
+    private final Map<Field, Object> statics = new HashMap<>();
+
+    private int steps;
+    private int depth;
+
+    private ConstantDefault() {}
+
+    /**
+     * @param parameters how many the constructor has before its masks
+     * @throws NotConstant unless every node is known to compute that value
+     */
+    static Object of(Constructor<?> withDefaults, int parameters, int parameter) {
+        try {
+            return new ConstantDefault().evaluate(withDefaults, parameters, parameter);
+        } catch (NotConstant | VirtualMachineError e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new NotConstant("cannot be evaluated: " + e);
+        }
     }
 
     /**
-     * The value as the one element of a list. Empty if it has a branch, uses another parameter, or
-     * differs between calls.
-     *
-     * @param position among the parameters that have a default
+     * The constructor assigns each default that a mask asks for, and then calls the primary one.
      */
-    static Optional<List<Object>> of(Constructor<?> withDefaults, int position, Class<?> type) {
-        try {
-            Object one =
-                    new ConstantDefault(withDefaults.getDeclaringClass())
-                            .evaluate(withDefaults, position);
-            Object other =
-                    new ConstantDefault(withDefaults.getDeclaringClass())
-                            .evaluate(withDefaults, position);
-            if (Difference.between(one, other).isPresent()) return Optional.empty();
-            return Optional.of(Collections.singletonList(as(type, one)));
-        } catch (VirtualMachineError e) {
-            throw e;
-        } catch (Throwable e) {
-            // Callers refuse a default that they need and cannot get.
-            return Optional.empty();
+    private Object evaluate(Constructor<?> withDefaults, int parameters, int parameter)
+            throws Throwable {
+        Class<?>[] types = withDefaults.getParameterTypes();
+        ClassCode owner = codeOf(withDefaults.getDeclaringClass());
+        Bytecode frame =
+                new Bytecode(
+                        owner,
+                        owner.code("<init>", MethodType.methodType(void.class, types)),
+                        null);
+        int wanted = 0;
+        for (int i = 0, slot = 1; i < types.length; slot += slots(types[i++])) {
+            if (i == parameter) wanted = slot;
+            int mask = i == parameters + parameter / Integer.SIZE ? 1 << parameter : 0;
+            frame.setLocal(slot, i < parameters ? Bytecode.UNKNOWN : mask);
+        }
+        for (int op = frame.next(); op != LOAD_THIS; op = frame.next()) step(frame, op);
+        return Bytecode.as(types[parameter], frame.local(wanted));
+    }
+
+    private static int slots(Class<?> type) {
+        return type == long.class || type == double.class ? 2 : 1;
+    }
+
+    private ClassCode codeOf(Class<?> type) throws IOException {
+        if (!classes.containsKey(type)) classes.put(type, new ClassCode(type));
+        return classes.get(type);
+    }
+
+    /** Returns what is on the stack at a return, or when the code has ended. */
+    private Object run(Bytecode frame) throws Throwable {
+        if (++depth > DEPTH_MAX) throw new NotConstant("has too many nested calls");
+        int op = 0;
+        while (frame.code.hasRemaining()) {
+            op = frame.next();
+            if (op >= FIRST_RETURN && op <= RETURN) break;
+            step(frame, op);
+        }
+        depth--;
+        return op == RETURN ? null : frame.pop();
+    }
+
+    private void step(Bytecode frame, int op) throws Throwable {
+        if (++steps > STEPS_MAX) throw new NotConstant("takes too many steps");
+        switch (op) {
+            case GET_STATIC -> frame.push(constant(member(frame)));
+            case PUT_STATIC -> throw new NotConstant("changes " + member(frame));
+            case GET_FIELD -> frame.push(read(member(frame), frame.pop()));
+            case PUT_FIELD -> write(member(frame), frame.pop(), frame.pop());
+            case VIRTUAL, SPECIAL, STATIC, INTERFACE -> call(frame, op, member(frame));
+            case DYNAMIC -> frame.push(dynamic(frame, frame.code.getInt() >>> 16));
+            case NEW -> frame.push(new Draft(frame.owner.classAt(frame.code.getChar())));
+            case THROW -> throw new NotConstant("throws an exception");
+            default -> frame.step(op);
         }
     }
 
-    /** Each default is compiled as {@code if ((mask & bit) != 0) parameter = expression}. */
-    private Object evaluate(Constructor<?> withDefaults, int position) throws Throwable {
-        load(
-                MethodType.methodType(void.class, withDefaults.getParameterTypes())
-                        .descriptorString());
-        int end = 0;
-        for (int i = 0; i <= position; i++) {
-            int test = end;
-            while (code.getShort(test) != 0x7e99) test++; // iand, ifeq
-            end = test + 1 + code.getShort(test + 2);
-            code.position(test + 4);
+    private static Member member(Bytecode frame) throws ClassNotFoundException {
+        return frame.owner.member(frame.code.getChar());
+    }
+
+    private static Field field(Member member) throws NoSuchFieldException {
+        for (Class<?> type = member.owner(); type != null; type = type.getSuperclass()) {
+            for (Field each : type.getDeclaredFields()) {
+                if (each.getName().equals(member.name())) return each;
+            }
         }
-        while (code.position() < end) step(next());
-        return stored;
+        return member.owner().getField(member.name());
     }
 
-    /** Constants, local variables, arrays, and then fields and calls. */
-    private void step(int op) throws Throwable {
-        if (op == 1) stack.add(null);
-        else if (op >= 2 && op <= 8) stack.add(op - 3);
-        else if (op == 9 || op == 10) stack.add(op - 9L);
-        else if (op >= 11 && op <= 13) stack.add(op - 11f);
-        else if (op == 14 || op == 15) stack.add(op - 14d);
-        else if (op == 16) stack.add((int) code.get());
-        else if (op == 17) stack.add((int) code.getShort());
-        else if (op >= 18 && op <= 20) stack.add(constant(op == 18 ? next() : code.getChar()));
-        else if (op >= 21 && op <= 45) stack.add(local(op <= 25 ? next() : (op - 26) % 4));
-        else if (op >= 54 && op <= 78) store(op <= 58 ? next() : (op - 59) % 4);
-        else if (op == 83) setElement(pop(), (int) pop(), pop());
-        else if (op == 87) pop();
-        else if (op == 89) stack.add(stack.get(stack.size() - 1));
-        else if (op == 178 || (op >= 182 && op <= 185)) call(op, (int[]) pool[code.getChar()]);
-        else if (op == 187) code.position(code.position() + 3); // new, dup: <init> pushes it
-        else if (op == 189) stack.add(Array.newInstance(type(code.getChar()), (int) pop()));
-        else if (op == 192) code.getChar(); // checkcast
-        else if (op != 0) throw new IllegalArgumentException("not constant: instruction " + op);
+    private static Object get(Field field, Object owner) {
+        field.trySetAccessible();
+        return Bytecode.widened(field.getType(), Fields.get(field, owner));
     }
 
-    private int next() {
-        return Byte.toUnsignedInt(code.get());
-    }
-
-    private Object pop() {
-        return stack.remove(stack.size() - 1);
-    }
-
-    private Object local(int slot) {
-        if (locals.containsKey(slot)) return locals.get(slot);
-        throw new IllegalArgumentException("not constant: another parameter");
-    }
-
-    private void store(int slot) {
-        stored = pop();
-        locals.put(slot, stored);
-    }
-
-    private static void setElement(Object element, int index, Object array) {
-        Array.set(array, index, element);
-    }
-
-    private void call(int op, int[] member) throws Throwable {
-        if (op == 185) code.getChar();
-        Class<?> type = type(member[0]);
-        int[] nameAndType = (int[]) pool[member[1]];
-        String name = (String) pool[nameAndType[0]];
-        if (VARYING.matcher(name).matches()) {
-            throw new IllegalArgumentException("not constant: " + name);
+    /** A final static field is constant only if its initializer is. */
+    private Object constant(Member member) throws Throwable {
+        Field field = field(member);
+        if (!Modifier.isFinal(field.getModifiers())) {
+            throw new NotConstant("reads the variable " + member);
         }
-        MethodType signature =
-                MethodType.fromMethodDescriptorString(
-                        (op == 178 ? "()" : "") + pool[nameAndType[1]], owner.getClassLoader());
-        MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(owner, MethodHandles.lookup());
+        Object actual = get(field, null);
+        if (field.isEnumConstant()
+                || isStateless(field.getType())
+                || PureLibrary.contains(member)) {
+            return actual;
+        }
+        if (actual instanceof List<?> && member.name().equals("$ENTRIES")) return actual;
+        if (!statics.containsKey(field)) statics.put(field, initial(field));
+        if (Difference.between(statics.get(field), actual).isPresent()) {
+            throw new NotConstant("reads " + member + ", which has changed");
+        }
+        return statics.get(field);
+    }
+
+    /** Such as an object or a companion of Kotlin, whose properties are static fields. */
+    private static boolean isStateless(Class<?> type) {
+        return KotlinMetadata.of(type) != null
+                && Modifier.isFinal(type.getModifiers())
+                && Fields.of(type).stored().isEmpty()
+                && Fields.of(type).unstored().isEmpty();
+    }
+
+    /** Runs the static initializer from its previous assignment to that of this field. */
+    private Object initial(Field field) throws Throwable {
+        String name = field.getDeclaringClass().getName() + "." + field.getName();
+        if (PureLibrary.isOfJdk(field.getDeclaringClass())) throw new NotConstant("reads " + name);
+        ClassCode owner = codeOf(field.getDeclaringClass());
+        ByteBuffer code = owner.code("<clinit>", MethodType.methodType(void.class));
+        List<ByteBuffer> found = new ArrayList<>();
+        for (int at = 0, start = 0; at + 2 < code.limit(); at++) {
+            int index = code.getChar(at + 1);
+            if (code.get(at) != (byte) PUT_STATIC || !owner.isOwnField(index)) continue;
+            if (owner.name(index).equals(field.getName())) {
+                found.add(code.duplicate().limit(at).position(Math.min(start, at)));
+            }
+            start = at + 3;
+        }
+        if (found.size() > 1) throw new NotConstant("reads " + name + ", which has several values");
+        // The class file itself has the value of a final field that no code assigns.
+        return found.isEmpty() ? get(field, null) : run(new Bytecode(owner, found.get(0), null));
+    }
+
+    /** Enum constants are the only objects with fields that this evaluation has not created. */
+    private Object read(Member member, Object owner) throws Throwable {
+        Field field = field(member);
+        if (owner instanceof Enum<?> constant && Modifier.isFinal(field.getModifiers())) {
+            Field named = constant.getDeclaringClass().getField(constant.name());
+            return read(member, initial(named));
+        }
+        if (owner instanceof Draft draft && draft.fields.containsKey(field)) {
+            return draft.fields.get(field);
+        }
+        if (owner instanceof Draft) return field.getType().isPrimitive() ? zero(field) : null;
+        if (owner instanceof Enum) throw new NotConstant("reads the variable " + member);
+        return get(field, owner);
+    }
+
+    private static Object zero(Field field) {
+        return Bytecode.widened(field.getType(), Bytecode.as(field.getType(), 0));
+    }
+
+    private static void write(Member member, Object value, Object owner)
+            throws NoSuchFieldException {
+        Field field = field(member);
+        if (owner instanceof Draft draft) draft.fields.put(field, value);
+        else if (!(owner instanceof Enum) && field.trySetAccessible())
+            Fields.set(field, owner, Bytecode.as(field.getType(), value));
+        else throw new NotConstant("changes " + member);
+    }
+
+    /** Concatenates strings, or creates a lambda, which is never called. */
+    private static Object dynamic(Bytecode frame, int index) throws ClassNotFoundException {
+        MethodType signature = frame.owner.signature(index);
+        List<Object> arguments = frame.pop(signature.parameterList());
+        if (signature.returnType().isInterface()) return new Draft(signature.returnType());
+        if (!frame.owner.name(index).equals("makeConcatWithConstants")) {
+            throw new NotConstant("calls " + frame.owner.name(index) + " of a record");
+        }
+        String[] parts = frame.owner.recipe(index).split("\u0001", -1);
+        StringBuilder text = new StringBuilder(parts[0]);
+        for (int i = 0; i < arguments.size(); i++) {
+            Object each = arguments.get(i);
+            if (each != null && !(each instanceof Comparable<?> && isOfJdk(each))) {
+                throw new NotConstant("turns an object into text");
+            }
+            text.append(each).append(parts[i + 1]);
+        }
+        return text.toString();
+    }
+
+    private static boolean isOfJdk(Object value) {
+        return PureLibrary.isOfJdk(value.getClass());
+    }
+
+    private void call(Bytecode frame, int op, Member named) throws Throwable {
+        if (op == INTERFACE) frame.code.getChar();
+        List<Object> arguments = frame.pop(named.signature().parameterList());
+        Object receiver = op == STATIC ? null : frame.pop();
+        if (named.name().equals("<init>")) {
+            construct(frame, named, (Draft) receiver, arguments);
+        } else if (named.name().equals("$jacocoInit")) {
+            frame.push(Bytecode.PROBES);
+        } else if (named.toString().equals("kotlin.LazyKt.lazy")) {
+            frame.push(new Draft(named.signature().returnType()));
+        } else {
+            boolean virtual = op == VIRTUAL || op == INTERFACE;
+            Member target = implementation(virtual ? classOf(receiver) : named.owner(), named);
+            Object result =
+                    isListed(named, target)
+                            ? invoke(frame, named, receiver, arguments)
+                            : follow(target, receiver, arguments);
+            if (named.signature().returnType() != void.class) frame.push(result);
+        }
+    }
+
+    private static Class<?> classOf(Object value) {
+        return value instanceof Draft draft ? draft.type : value.getClass();
+    }
+
+    private static boolean isListed(Member named, Member target) {
+        return PureLibrary.isOfLibrary(target.owner())
+                && (PureLibrary.contains(named) || PureLibrary.contains(target));
+    }
+
+    private static Member implementation(Class<?> from, Member named) throws NoSuchMethodException {
+        for (Class<?> type = from; type != null; type = type.getSuperclass()) {
+            for (Method each : type.getDeclaredMethods()) {
+                MethodType signature =
+                        MethodType.methodType(each.getReturnType(), each.getParameterTypes());
+                if (each.getName().equals(named.name()) && signature.equals(named.signature())) {
+                    return new Member(type, named.name(), signature);
+                }
+            }
+        }
+        Method inherited = from.getMethod(named.name(), named.signature().parameterArray());
+        return new Member(inherited.getDeclaringClass(), named.name(), named.signature());
+    }
+
+    /** Once a constructor has been followed to its end, the real one creates the object. */
+    private void construct(Bytecode frame, Member constructor, Draft draft, List<Object> arguments)
+            throws Throwable {
+        boolean listed = PureLibrary.contains(constructor);
+        if (!listed) follow(constructor, draft, arguments);
+        // Neither this(...) nor super(...) creates an object, and enums cannot be created.
+        if (frame.isThis(draft) || Enum.class.isAssignableFrom(draft.type)) return;
+        if (listed) requireHarmless(constructor, null, arguments);
+        MethodHandle real = lookup(frame).findConstructor(draft.type, constructor.signature());
+        frame.replace(draft, real.asFixedArity().invokeWithArguments(arguments));
+    }
+
+    private Object follow(Member method, Object receiver, List<Object> arguments) throws Throwable {
+        if (PureLibrary.isOfJdk(method.owner())) throw new NotConstant("calls " + method);
+        ClassCode owner = codeOf(method.owner());
+        Bytecode frame =
+                new Bytecode(owner, owner.code(method.name(), method.signature()), receiver);
+        if (!frame.code.hasRemaining()) throw new NotConstant("calls " + method);
+        int slot = receiver == null ? 0 : 1;
+        for (int i = 0; i < arguments.size(); i++) {
+            Class<?> type = method.signature().parameterType(i);
+            frame.setLocal(slot, Bytecode.widened(type, arguments.get(i)));
+            slot += slots(type);
+        }
+        return run(frame);
+    }
+
+    private static Object invoke(
+            Bytecode frame, Member method, Object receiver, List<Object> arguments)
+            throws Throwable {
+        requireHarmless(method, receiver, arguments);
+        MethodHandles.Lookup lookup = lookup(frame);
         MethodHandle target =
-                switch (op) {
-                    case 178 -> lookup.findStaticGetter(type, name, signature.returnType());
-                    case 183 -> lookup.findConstructor(type, signature);
-                    case 184 -> lookup.findStatic(type, name, signature);
-                    default -> lookup.findVirtual(type, name, signature);
-                };
-        Object[] arguments = new Object[target.type().parameterCount()];
-        for (int i = arguments.length - 1; i >= 0; i--) {
-            arguments[i] = as(target.type().parameterType(i), pop());
-        }
+                receiver == null
+                        ? lookup.findStatic(method.owner(), method.name(), method.signature())
+                        : lookup.findVirtual(method.owner(), method.name(), method.signature())
+                                .bindTo(receiver);
         Object result = target.asFixedArity().invokeWithArguments(arguments);
-        if (target.type().returnType() != void.class) stack.add(result);
+        return Bytecode.widened(method.signature().returnType(), result);
     }
 
-    /** The JVM computes the small primitive types as {@code int}. */
-    private static Object as(Class<?> type, Object value) {
-        if (!(value instanceof Integer number)) return value;
-        if (type == boolean.class) return number != 0;
-        if (type == char.class) return (char) number.intValue();
-        if (type == byte.class) return number.byteValue();
-        if (type == short.class) return number.shortValue();
-        return value;
-    }
-
-    private Object constant(int index) {
-        return pool[index] instanceof int[] text ? pool[text[0]] : pool[index];
-    }
-
-    private Class<?> type(int index) throws ClassNotFoundException {
-        return Class.forName(
-                ((String) constant(index)).replace('/', '.'), false, owner.getClassLoader());
-    }
-
-    /** Reads the constant pool, and the code of the constructor with that descriptor. */
-    private void load(String descriptor) throws IOException {
-        String file = "/" + owner.getName().replace('.', '/') + ".class";
-        try (InputStream bytes = owner.getResourceAsStream(file)) {
-            DataInputStream in = new DataInputStream(bytes);
-            in.skipNBytes(8);
-            pool = new Object[in.readChar()];
-            for (int i = 1; i < pool.length; i++) {
-                pool[i] = readConstant(in);
-                if (pool[i] instanceof Long || pool[i] instanceof Double) i++;
-            }
-            in.skipNBytes(6);
-            in.skipNBytes(2L * in.readChar());
-            readMembers(in, descriptor); // fields
-            readMembers(in, descriptor); // methods
-        }
-    }
-
-    private static Object readConstant(DataInputStream in) throws IOException {
-        return switch (in.readByte()) {
-            case 1 -> in.readUTF();
-            case 3 -> in.readInt();
-            case 4 -> in.readFloat();
-            case 5 -> in.readLong();
-            case 6 -> in.readDouble();
-            case 7, 8, 16, 19, 20 -> new int[] {in.readChar()};
-            case 15 -> new int[] {in.readByte(), in.readChar()};
-            default -> new int[] {in.readChar(), in.readChar()};
-        };
-    }
-
-    private void readMembers(DataInputStream in, String descriptor) throws IOException {
-        for (int members = in.readChar(); members > 0; members--) {
-            in.skipNBytes(2);
-            String member = pool[in.readChar()] + "" + pool[in.readChar()];
-            for (int attributes = in.readChar(); attributes > 0; attributes--) {
-                boolean wanted =
-                        pool[in.readChar()].equals("Code") && member.equals("<init>" + descriptor);
-                byte[] content = in.readNBytes(in.readInt());
-                if (wanted) code = ByteBuffer.wrap(content).position(8).slice();
+    /** A library would call the methods of an interface without their being followed. */
+    private static void requireHarmless(Member method, Object receiver, List<Object> arguments) {
+        // A persistent hash map or set stays without an order when it grows.
+        boolean ordered = !method.name().equals("plus") && PureLibrary.showsOrder(method, receiver);
+        for (int i = 0; i < arguments.size(); i++) {
+            Object each = arguments.get(i);
+            if (each == null) continue;
+            ordered |= PureLibrary.showsOrder(method, each);
+            if (method.signature().parameterType(i).isInterface()
+                    && !PureLibrary.isOfLibrary(each.getClass())) {
+                throw new NotConstant("passes code of the application to " + method);
             }
         }
+        if (ordered) throw new NotConstant("depends on the order of a set or map");
+    }
+
+    private static MethodHandles.Lookup lookup(Bytecode frame) throws IllegalAccessException {
+        return MethodHandles.privateLookupIn(frame.owner.type(), MethodHandles.lookup());
     }
 }

@@ -6,10 +6,14 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A concrete class of Kotlin: its stored properties, and its primary constructor. Thread-safe. */
@@ -42,6 +46,9 @@ public final class KotlinClass {
         }
     }
 
+    private record Default(Optional<List<Object>> constant, Optional<String> whyNot) {}
+
+    private final Map<Integer, Default> defaults = new ConcurrentHashMap<>();
     private final List<KotlinMetadata.Parameter> parameters;
     private final Map<Field, Property> properties = new HashMap<>();
     private final Constructor<?> primary;
@@ -56,7 +63,7 @@ public final class KotlinClass {
         Map<String, Field> byName = new HashMap<>();
         Fields.of(type).stored().forEach(field -> byName.put(field.getName(), field));
         List<Field> taken = parameters.stream().map(each -> byName.get(each.name())).toList();
-        primary = primary(type, taken);
+        primary = primary(type, taken, metadata.descriptor());
         withDefaults = primary == null ? null : withDefaults(primary);
         for (Field field : Fields.of(type).stored()) {
             properties.put(field, describe(field, primary == null ? -1 : taken.indexOf(field)));
@@ -84,10 +91,12 @@ public final class KotlinClass {
         return null;
     }
 
-    private Constructor<?> primary(Class<?> type, List<Field> taken) {
+    /** Of several constructors that fit, the descriptor tells the primary one. */
+    private Constructor<?> primary(Class<?> type, List<Field> taken, String descriptor) {
         List<Constructor<?>> found =
                 Arrays.stream(type.getDeclaredConstructors())
                         .filter(each -> each.getParameterCount() == taken.size())
+                        .filter(each -> descriptor.isEmpty() || isDescribed(each, descriptor))
                         .filter(
                                 each ->
                                         IntStream.range(0, taken.size())
@@ -96,25 +105,60 @@ public final class KotlinClass {
         return found.size() == 1 && found.get(0).trySetAccessible() ? found.get(0) : null;
     }
 
+    /** With a value class, the descriptor may go on with a marker. */
+    private static boolean isDescribed(Constructor<?> constructor, String descriptor) {
+        return descriptor.startsWith(
+                Arrays.stream(constructor.getParameterTypes())
+                        .map(Class::descriptorString)
+                        .collect(Collectors.joining("", "(", "")));
+    }
+
     private boolean fits(Constructor<?> constructor, int parameter, Field field) {
         return field == null
                 ? parameters.get(parameter).hasDefault()
                 : constructor.getParameterTypes()[parameter] == field.getType();
     }
 
-    private static Constructor<?> withDefaults(Constructor<?> primary) {
-        int count = primary.getParameterCount();
-        for (Constructor<?> each : primary.getDeclaringClass().getDeclaredConstructors()) {
-            Class<?>[] types = each.getParameterTypes();
-            if (each.isSynthetic()
-                    && types.length == count + (count + Integer.SIZE - 1) / Integer.SIZE + 1
-                    && Arrays.equals(Arrays.copyOf(types, count), primary.getParameterTypes())
-                    && types[count] == int.class
-                    && each.trySetAccessible()) {
-                return each;
-            }
-        }
-        return null;
+    /**
+     * Plugins and secondary constructors have synthetic constructors too. One of them can have
+     * these parameters only where the wanted one boxes a value class, and that one does not.
+     */
+    private Constructor<?> withDefaults(Constructor<?> primary) {
+        if (parameters.stream().noneMatch(KotlinMetadata.Parameter::hasDefault)) return null;
+        return Arrays.stream(primary.getDeclaringClass().getDeclaredConstructors())
+                .filter(each -> each.isSynthetic() && takesMasks(each.getParameterTypes()))
+                .max(Comparator.comparingLong(this::boxedParameters))
+                .filter(Constructor::trySetAccessible)
+                .orElse(null);
+    }
+
+    private boolean takesMasks(Class<?>[] types) {
+        int count = parameters.size();
+        int marker = count + (count + Integer.SIZE - 1) / Integer.SIZE;
+        return types.length == marker + 1
+                && types[marker].getName().equals("kotlin.jvm.internal.DefaultConstructorMarker")
+                && IntStream.range(count, marker).allMatch(i -> types[i] == int.class)
+                && IntStream.range(0, count)
+                        .allMatch(i -> types[i] == primaryType(i) || isBoxed(types[i], i));
+    }
+
+    private Class<?> primaryType(int parameter) {
+        return primary.getParameterTypes()[parameter];
+    }
+
+    /** A default of a value class that may wrap null is boxed, so that null can stand for none. */
+    private boolean isBoxed(Class<?> type, int parameter) {
+        Class<?> content = primaryType(parameter);
+        return parameters.get(parameter).hasDefault()
+                && !content.isPrimitive()
+                && KotlinMetadata.of(type) != null
+                && initOfValue(type) != null
+                && Fields.of(type).stored().get(0).getType() == content;
+    }
+
+    private long boxedParameters(Constructor<?> constructor) {
+        Class<?>[] types = constructor.getParameterTypes();
+        return IntStream.range(0, parameters.size()).filter(i -> isBoxed(types[i], i)).count();
     }
 
     private static Property describe(Field field, int parameter) {
@@ -168,13 +212,29 @@ public final class KotlinClass {
 
     /** The default as the one element of a list; empty if there is none, or it is not constant. */
     public Optional<List<Object>> constantDefault(Property property) {
-        if (!hasDefault(property)) return Optional.empty();
-        long before =
-                parameters.stream()
-                        .limit(property.parameter())
-                        .filter(KotlinMetadata.Parameter::hasDefault)
-                        .count();
-        return ConstantDefault.of(withDefaults, (int) before, property.field().getType());
+        return hasDefault(property) ? evaluated(property).constant() : Optional.empty();
+    }
+
+    /** What a default does that is not known to be constant, such as "calls Instant.now". */
+    public Optional<String> whyNotConstant(Property property) {
+        return hasDefault(property) ? evaluated(property).whyNot() : Optional.empty();
+    }
+
+    private Default evaluated(Property property) {
+        return defaults.computeIfAbsent(property.parameter(), this::evaluate);
+    }
+
+    private Default evaluate(int parameter) {
+        try {
+            Object result = ConstantDefault.of(withDefaults, parameters.size(), parameter);
+            Class<?> type = withDefaults.getParameterTypes()[parameter];
+            if (type != primaryType(parameter)) {
+                result = Fields.get(Fields.of(type).stored().get(0), result);
+            }
+            return new Default(Optional.of(Collections.singletonList(result)), Optional.empty());
+        } catch (NotConstant e) {
+            return new Default(Optional.empty(), Optional.of(e.getMessage()));
+        }
     }
 
     /**
@@ -197,6 +257,7 @@ public final class KotlinClass {
     private Object construct(Map<Field, Object> values) throws ReflectiveOperationException {
         Constructor<?> called = withDefaults == null ? primary : withDefaults;
         Class<?>[] types = called.getParameterTypes();
+        Class<?>[] declared = primary.getParameterTypes();
         Object[] arguments = new Object[types.length];
         boolean[] given = new boolean[parameters.size()];
         values.forEach(
@@ -206,6 +267,9 @@ public final class KotlinClass {
                     arguments[parameter] = value;
                     given[parameter] = true;
                 });
+        for (int i = 0; i < given.length; i++) {
+            if (given[i] && types[i] != declared[i]) arguments[i] = boxed(types[i], arguments[i]);
+        }
         for (int i = 0; i < types.length; i++) {
             if (arguments[i] != null || !types[i].isPrimitive()) continue;
             arguments[i] = Array.get(Array.newInstance(types[i], 1), 0);
@@ -215,5 +279,9 @@ public final class KotlinClass {
             if (!given[i]) arguments[mask] = (int) arguments[mask] | (1 << (i % Integer.SIZE));
         }
         return called.newInstance(arguments);
+    }
+
+    private static Object boxed(Class<?> type, Object content) throws ReflectiveOperationException {
+        return of(type).primary.newInstance(content);
     }
 }

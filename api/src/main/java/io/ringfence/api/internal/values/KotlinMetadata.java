@@ -16,12 +16,16 @@ import java.util.Map;
  * of the fields and flags in the compiler's {@code metadata.proto}.
  *
  * @param parameters of the primary constructor
+ * @param descriptor of the primary constructor, such as {@code (II)V}; empty if there is none
  * @param properties by name; only those that the class itself declares
  */
-public record KotlinMetadata(List<Parameter> parameters, Map<String, Property> properties) {
+public record KotlinMetadata(
+        List<Parameter> parameters, String descriptor, Map<String, Property> properties) {
     private static final int CLASS_CONSTRUCTOR = 8;
     private static final int CLASS_PROPERTY = 10;
     private static final int CONSTRUCTOR_PARAMETER = 2;
+    private static final int CONSTRUCTOR_SIGNATURE = 100;
+    private static final int SIGNATURE_DESCRIPTOR = 2;
     private static final int FLAGS = 1;
     private static final int NAME = 2;
     private static final int TYPE = 3;
@@ -77,14 +81,19 @@ public record KotlinMetadata(List<Parameter> parameters, Map<String, Property> p
         in.skipRawBytes(in.readRawVarint32());
         UnknownFieldSet declared = UnknownFieldSet.parseFrom(in);
         List<Parameter> parameters = new ArrayList<>();
+        String descriptor = "";
         for (UnknownFieldSet constructor : messages(declared, CLASS_CONSTRUCTOR)) {
             if ((number(constructor, FLAGS) & IS_SECONDARY) != 0) continue;
+            for (UnknownFieldSet each : messages(constructor, CONSTRUCTOR_SIGNATURE)) {
+                if (!each.hasField(SIGNATURE_DESCRIPTOR)) continue;
+                descriptor = names[number(each, SIGNATURE_DESCRIPTOR)];
+            }
             for (UnknownFieldSet each : messages(constructor, CONSTRUCTOR_PARAMETER)) {
                 boolean hasDefault = (number(each, FLAGS) & HAS_DEFAULT) != 0;
                 parameters.add(new Parameter(names[number(each, NAME)], hasDefault));
             }
         }
-        return new KotlinMetadata(List.copyOf(parameters), properties(declared, names));
+        return new KotlinMetadata(List.copyOf(parameters), descriptor, properties(declared, names));
     }
 
     private static Map<String, Property> properties(UnknownFieldSet declared, String[] names)
