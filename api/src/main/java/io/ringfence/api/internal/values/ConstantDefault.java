@@ -14,14 +14,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * Evaluates the default of a Kotlin constructor's parameter from its bytecode (ADR 0073). It
- * follows the application's functions, constructors and constants, and calls only what {@link
- * PureLibrary} lists. Calling the constructor would need values for the other parameters, and would
- * not show where a value comes from.
+ * Evaluates the default of a Kotlin constructor's parameter, or the initializer of a Java field,
+ * from its bytecode (ADR 0073). It follows the application's functions, constructors and constants,
+ * and calls only what {@link PureLibrary} lists. Calling the constructor would need values for the
+ * other parameters, and would not show where a value comes from.
  */
-final class ConstantDefault {
+public final class ConstantDefault {
     private static final int STEPS_MAX = 100_000;
     private static final int DEPTH_MAX = 50;
 
@@ -57,6 +58,9 @@ final class ConstantDefault {
     /** So that a static field is one object, however often it is read. */
     private final Map<Field, Object> statics = new HashMap<>();
 
+    /** The object of which only one initializer runs; null for any other evaluation. */
+    private Draft incomplete;
+
     private int steps;
     private int depth;
 
@@ -67,8 +71,29 @@ final class ConstantDefault {
      * @throws NotConstant unless every node is known to compute that value
      */
     static Object of(Constructor<?> withDefaults, int parameters, int parameter) {
+        return attempt(() -> new ConstantDefault().evaluate(withDefaults, parameters, parameter));
+    }
+
+    /**
+     * What the initializer of a Java field does that is not known to be constant. Empty also if the
+     * field has no initializer.
+     */
+    public static Optional<String> whyNotConstant(Field field) {
         try {
-            return new ConstantDefault().evaluate(withDefaults, parameters, parameter);
+            attempt(() -> new ConstantDefault().initializer(field));
+            return Optional.empty();
+        } catch (NotConstant e) {
+            return Optional.of(e.getMessage());
+        }
+    }
+
+    private interface Evaluation {
+        Object run() throws Throwable;
+    }
+
+    private static Object attempt(Evaluation evaluation) {
+        try {
+            return evaluation.run();
         } catch (NotConstant | VirtualMachineError e) {
             throw e;
         } catch (Throwable e) {
@@ -96,6 +121,39 @@ final class ConstantDefault {
         }
         for (int op = frame.next(); op != LOAD_THIS; op = frame.next()) step(frame, op);
         return Bytecode.as(types[parameter], frame.local(wanted));
+    }
+
+    /** Lombok moves the initializer of a builder's default into a method. */
+    private Object initializer(Field field) throws Throwable {
+        ClassCode owner = codeOf(field.getDeclaringClass());
+        ByteBuffer moved =
+                owner.code("$default$" + field.getName(), MethodType.methodType(field.getType()));
+        if (moved.hasRemaining()) return run(new Bytecode(owner, moved, null));
+        Object value = null;
+        for (ByteBuffer each : assignments(owner, "<init>", PUT_FIELD, field)) {
+            incomplete = new Draft(field.getDeclaringClass());
+            value = run(new Bytecode(owner, each, incomplete));
+        }
+        return value;
+    }
+
+    /**
+     * The code before each assignment of the field, from the previous assignment or from super().
+     */
+    private static List<ByteBuffer> assignments(
+            ClassCode owner, String method, int op, Field field) {
+        ByteBuffer code = owner.code(method, MethodType.methodType(void.class));
+        List<ByteBuffer> found = new ArrayList<>();
+        for (int at = 0, start = 0; at + 2 < code.limit(); at++) {
+            if (op == PUT_FIELD && start == 0 && code.getChar(at) == (LOAD_THIS << 8 | SPECIAL))
+                start = at + 4;
+            int index = code.getChar(at + 1);
+            if (at < start || code.get(at) != (byte) op || !owner.isOwnField(index)) continue;
+            if (owner.name(index).equals(field.getName()))
+                found.add(code.duplicate().limit(at).position(start));
+            start = at + 3;
+        }
+        return found;
     }
 
     private static int slots(Class<?> type) {
@@ -181,21 +239,12 @@ final class ConstantDefault {
                 && Fields.of(type).unstored().isEmpty();
     }
 
-    /** Runs the static initializer from its previous assignment to that of this field. */
+    /** Runs only the part of the static initializer that computes this field. */
     private Object initial(Field field) throws Throwable {
         String name = field.getDeclaringClass().getName() + "." + field.getName();
         if (PureLibrary.isOfJdk(field.getDeclaringClass())) throw new NotConstant("reads " + name);
         ClassCode owner = codeOf(field.getDeclaringClass());
-        ByteBuffer code = owner.code("<clinit>", MethodType.methodType(void.class));
-        List<ByteBuffer> found = new ArrayList<>();
-        for (int at = 0, start = 0; at + 2 < code.limit(); at++) {
-            int index = code.getChar(at + 1);
-            if (code.get(at) != (byte) PUT_STATIC || !owner.isOwnField(index)) continue;
-            if (owner.name(index).equals(field.getName())) {
-                found.add(code.duplicate().limit(at).position(Math.min(start, at)));
-            }
-            start = at + 3;
-        }
+        List<ByteBuffer> found = assignments(owner, "<clinit>", PUT_STATIC, field);
         if (found.size() > 1) throw new NotConstant("reads " + name + ", which has several values");
         // The class file itself has the value of a final field that no code assigns.
         return found.isEmpty() ? get(field, null) : run(new Bytecode(owner, found.get(0), null));
@@ -211,6 +260,8 @@ final class ConstantDefault {
         if (owner instanceof Draft draft && draft.fields.containsKey(field)) {
             return draft.fields.get(field);
         }
+        if (owner instanceof Draft && owner.equals(incomplete))
+            throw new NotConstant("uses another field");
         if (owner instanceof Draft) return field.getType().isPrimitive() ? zero(field) : null;
         if (owner instanceof Enum) throw new NotConstant("reads the variable " + member);
         return get(field, owner);
