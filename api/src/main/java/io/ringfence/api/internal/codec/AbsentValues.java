@@ -14,10 +14,13 @@ import io.ringfence.protocol.types.Absence;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -59,7 +62,10 @@ final class AbsentValues {
 
     private final JsonMapper mapper;
     private final JsonForm form;
-    private final Map<JavaType, Map<String, Absent>> known = new HashMap<>();
+    private final Map<JavaType, Map<String, Absent>> known = new ConcurrentHashMap<>();
+
+    /** Writing the samples of a class may ask for that class again. */
+    private final Set<JavaType> begun = new HashSet<>();
 
     /**
      * @param mapper knows no stored defaults
@@ -70,8 +76,13 @@ final class AbsentValues {
     }
 
     /** By the fields' names. A JVM asks each class once, because a clock would differ. */
-    synchronized Map<String, Absent> of(JavaType type) {
-        if (known.containsKey(type)) return known.get(type);
+    Map<String, Absent> of(JavaType type) {
+        Map<String, Absent> found = known.get(type);
+        return found == null ? tryOnce(type) : found;
+    }
+
+    private synchronized Map<String, Absent> tryOnce(JavaType type) {
+        if (!begun.add(type)) return known.getOrDefault(type, Map.of());
         Map<Sample, Optional<String>> samples = new HashMap<>();
         Map<String, Absent> all = new HashMap<>();
         Optional<Object> empty = read(type, "{}");

@@ -10,8 +10,10 @@ import java.util.Arrays;
  * the codecs of the clients of one group have to be.
  *
  * @param wholeReplies whether replies have all fields of their Kotlin classes (ADR 0073)
+ * @param earlierReplies whether sessions remember replies as builds before data format 5 do
  */
-public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply, boolean wholeReplies)
+public record JsonCommands<C, R>(
+        JsonType<C> command, JsonType<R> reply, boolean wholeReplies, boolean earlierReplies)
         implements Codec<C, R> {
     /** Ends a reply that has all fields. Earlier builds ignore it. */
     private static final byte WHOLE = ' ';
@@ -31,6 +33,10 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply, boolean
         this(command, reply, false);
     }
 
+    public JsonCommands(JsonType<C> command, JsonType<R> reply, boolean wholeReplies) {
+        this(command, reply, wholeReplies, false);
+    }
+
     @SuppressWarnings("unchecked") // each is kept under its own class
     public static <C, R> JsonCommands<C, R> of(Class<C> commands, Class<R> replies) {
         return new JsonCommands<>(
@@ -39,7 +45,10 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply, boolean
 
     public JsonCommands<C, R> in(int format) {
         return new JsonCommands<>(
-                command.in(format), reply.in(format), Feature.SHAPES.isActive(format));
+                command.in(format),
+                reply.in(format),
+                Feature.SHAPES.isActive(format),
+                !Feature.INITIAL_VALUES.isActive(format));
     }
 
     @Override
@@ -69,7 +78,10 @@ public record JsonCommands<C, R>(JsonType<C> command, JsonType<R> reply, boolean
 
     /** What a session remembers. Its bytes must not depend on the fields that a release adds. */
     public byte[] remembered(R value, int version) {
-        return written(reply.forVersion(version), value);
+        JsonType<R> type = reply.forVersion(version);
+        return earlierReplies && !type.isFirstFormat()
+                ? type.writeCheckedDespiteBuilders(value)
+                : written(type, value);
     }
 
     /** A remembered reply for a client, which does not know the group's defaults. */

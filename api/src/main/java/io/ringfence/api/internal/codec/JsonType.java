@@ -240,7 +240,20 @@ public final class JsonType<T> {
 
     /** Writes a value, and throws {@link ReadBackFailure} unless it is read back the same. */
     byte[] writeChecked(T value) {
-        byte[] bytes = write(value);
+        return checked(value, write(value));
+    }
+
+    /** Like {@link #writeChecked}, as the builds before data format 5 write builders' classes. */
+    byte[] writeCheckedDespiteBuilders(T value) {
+        byte[] direct = flat().write(value);
+        return checked(
+                value,
+                direct == null
+                        ? writeWithout(value, Set.of(OmittedFields.DESPITE_BUILDERS))
+                        : direct);
+    }
+
+    private byte[] checked(T value, byte[] bytes) {
         if (value != null && isExact(value.getClass())) return bytes;
         T read;
         try {

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.ringfence.api.internal.values.KotlinClass;
+import io.ringfence.protocol.types.Absence;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -27,6 +28,9 @@ import java.util.function.Predicate;
 final class OmittedFields {
     /** A field by its name in the JSON. A writer's attribute may name those to leave out. */
     record Name(Class<?> owner, String field) {}
+
+    /** Among those names, it leaves out blank fields also where a builder reads another value. */
+    static final Name DESPITE_BUILDERS = new Name(Object.class, "");
 
     private OmittedFields() {}
 
@@ -49,6 +53,8 @@ final class OmittedFields {
                         || (ofKotlin && type.findDefaultConstructor() == null);
         boolean constructed = !blank && parameters.isEmpty() && type.getType().isConcrete();
         Object initial = constructed ? type.instantiateBean(true) : null;
+        boolean built =
+                config.getAnnotationIntrospector().findPOJOBuilder(type.getClassInfo()) != null;
         List<BeanPropertyWriter> writers = new ArrayList<>();
         for (BeanPropertyWriter field : fields) {
             if (isDecided(field)) {
@@ -64,14 +70,33 @@ final class OmittedFields {
                         kotlin.omitted(
                                 type, properties.get(field.getName()), field.getType(), omitted);
             }
-            writers.add(new Omitting(field, omitted));
+            Predicate<Object> misread =
+                    built ? isMisread(type.getType(), field, kotlin) : any -> false;
+            writers.add(new Omitting(field, omitted, misread));
         }
         return writers;
     }
 
     /** Whether the JSON contains the field when it has that value. */
     static boolean isWritten(BeanPropertyWriter field, Object value) {
-        return !(field instanceof Omitting omitting && omitting.omitted.test(value));
+        return !(field instanceof Omitting omitting && omitting.omits(value));
+    }
+
+    /** Whether the builder reads another value for the missing field than that blank one. */
+    private static Predicate<Object> isMisread(
+            JavaType owner, BeanPropertyWriter field, KotlinFields kotlin) {
+        boolean collection = kotlin.form().readsMissingAsEmpty(field.getType().getRawClass());
+        return value -> {
+            // The mapper is still being built when this predicate is created.
+            var absent =
+                    kotlin.mappers().absentValues(kotlin.form()).of(owner).get(field.getName());
+            return switch (absent == null ? Absence.UNKNOWN : absent.absence()) {
+                case INITIAL -> true;
+                case NULL -> value != null;
+                case BLANK -> value == null && collection;
+                case UNKNOWN, KOTLIN -> false;
+            };
+        };
     }
 
     private static boolean isDecided(BeanPropertyWriter field) {
@@ -115,15 +140,22 @@ final class OmittedFields {
 
     private static final class Omitting extends BeanPropertyWriter {
         private final Predicate<Object> omitted;
+        private final Predicate<Object> misread;
 
-        Omitting(BeanPropertyWriter field, Predicate<Object> omitted) {
+        Omitting(BeanPropertyWriter field, Predicate<Object> omitted, Predicate<Object> misread) {
             super(field);
+            this.misread = misread;
             this.omitted = omitted;
         }
 
         private Omitting(Omitting field, PropertyName name) {
             super(field, name);
             this.omitted = field.omitted;
+            this.misread = field.misread;
+        }
+
+        boolean omits(Object value) {
+            return omitted.test(value) && !misread.test(value);
         }
 
         @Override
@@ -134,11 +166,11 @@ final class OmittedFields {
         @Override
         public void serializeAsField(Object owner, JsonGenerator out, SerializerProvider provider)
                 throws Exception {
-            if (provider.getAttribute(Name.class) instanceof Set<?> unknown
-                    && unknown.contains(new Name(owner.getClass(), getName()))) {
-                return;
+            if (provider.getAttribute(Name.class) instanceof Set<?> names) {
+                if (names.contains(new Name(owner.getClass(), getName()))) return;
+                if (names.contains(DESPITE_BUILDERS) && omitted.test(get(owner))) return;
             }
-            if (!omitted.test(get(owner))) super.serializeAsField(owner, out, provider);
+            if (!omits(get(owner))) super.serializeAsField(owner, out, provider);
         }
     }
 }

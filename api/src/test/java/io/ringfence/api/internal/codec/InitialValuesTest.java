@@ -4,6 +4,7 @@ import static io.ringfence.api.internal.codec.ReleaseTypes.EVENTS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -11,6 +12,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import io.ringfence.api.internal.codec.ReleaseTypesTest.Release;
+import io.ringfence.api.internal.values.ReadBackFailure;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.types.TypeComparison;
 import java.time.Instant;
@@ -257,6 +259,20 @@ class InitialValuesTest {
                 .startsWith("the field Built.coupon was removed or renamed");
         assertThat(of(Built.class).waitsFor(of(Bare.class), new Built("a", "X")))
                 .contains("the field Built.coupon");
+    }
+
+    @Test
+    void nullIsWrittenWhereABuilderHasADefault() {
+        JsonType<Object> type = of(Built.class).type();
+        Built none = new Built("a", null);
+        assertThat(Samples.text(type.writeChecked(none))).isEqualTo("{'coupon':null,'id':'a'}");
+        assertThat(of(Built.class).waitsFor(of(Bare.class), none)).isPresent();
+
+        JsonCommands<Object, Object> codec = new JsonCommands<>(type, type);
+        assertThat(codec.in(5).remembered(none, 1)).isEqualTo(type.write(none));
+        assertThatThrownBy(() -> codec.in(4).remembered(none, 1))
+                .as("as the replicas of earlier builds remember it")
+                .isInstanceOf(ReadBackFailure.class);
     }
 
     record Both(Initialized bean, Built built) {}
