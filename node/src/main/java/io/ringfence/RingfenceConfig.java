@@ -140,7 +140,8 @@ public final class RingfenceConfig {
                                 roleOf(ReplicaId.of(replica)),
                                 ENDS_SESSIONS,
                                 TRANSACTS,
-                                MOVES_LEADERS));
+                                MOVES_LEADERS,
+                                Rosters.IDENTIFIES));
         if (!Rosters.isReader(config)) ours.add(0, ROLE);
         if (Rosters.mayJoin(config)) ours.add(JOINS);
         for (String role : ours) {

@@ -100,6 +100,7 @@ class ReaderTest {
                                 RingfenceConfig.ENDS_SESSIONS,
                                 RingfenceConfig.TRANSACTS,
                                 RingfenceConfig.MOVES_LEADERS,
+                                "ringfence-identifies",
                                 RingfenceConfig.JOINS));
     }
 }

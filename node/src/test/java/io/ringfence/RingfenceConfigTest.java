@@ -84,7 +84,8 @@ class RingfenceConfigTest {
                         "ringfence-replica-r1",
                         "ringfence-ends-sessions",
                         "ringfence-transacts",
-                        "ringfence-moves-leaders");
+                        "ringfence-moves-leaders",
+                        "ringfence-identifies");
     }
 
     @Test

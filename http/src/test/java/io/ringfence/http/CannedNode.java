@@ -83,7 +83,8 @@ final class CannedNode implements AutoCloseable {
         PartitionsView view = new PartitionsView(table, reports, hosts.keySet());
         partitions =
                 Optional.of(
-                        new PartitionsStatus("g", view, all, replicas, replicas.get(0).serving()));
+                        new PartitionsStatus(
+                                "g", view, all, replicas, replicas.get(0).serving(), List.of()));
     }
 
     private static NodeReport.Replica report(PartitionStatus partition, String node) {

@@ -21,6 +21,7 @@ import akka.event.EventStream;
 import io.ringfence.Poisoned;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Backlogs;
+import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.HostedGroups;
@@ -146,19 +147,31 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         this.refs = new Refs(replica, router, reader, status, leadership, watchers);
         context.spawn(
                 ClientGatewayActor.create(
-                        refs::takeAll, router, () -> shared.published().fence().isPresent()),
+                        refs::takeAll, router, gateway -> greeting(shared, gateway)),
                 GroupNodes.GATEWAY,
                 sameDispatcher);
         this.shutdown = new GroupShutdown(context.getSystem(), shared, router);
         shutdown.endWatches(watchers);
         shutdown.transferLeadership(leadership);
         shutdown.awaitOutcomes();
-        context.spawn(
-                DuplicateReplicaActor.create(shared, sole, context.getSelf()),
-                "duplicate",
-                sameDispatcher);
+        ActorRef<DuplicateReplicaActor.Command> duplicates =
+                context.spawn(
+                        DuplicateReplicaActor.create(shared, sole, context.getSelf()),
+                        "duplicate",
+                        sameDispatcher);
         context.watch(replica);
         ActorRef<GroupActorMessage> self = context.getSelf();
+        shared.identity()
+                .onVerdict(
+                        () -> {
+                            DuplicateReplicaActor.recheck(duplicates);
+                            leadership.tell(new LeaderManagerMessage.NodeJoined());
+                            shared.identity()
+                                    .verdict()
+                                    .superseded()
+                                    .map(Duplicate::new)
+                                    .ifPresent(self::tell);
+                        });
         shared.types()
                 .refusal()
                 .thenAccept(
@@ -167,6 +180,15 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                                         new GroupActorMessage.BootstrapRejected(
                                                 shared.group() + ": " + why)));
         subscribe(context);
+    }
+
+    /** Empty while this node must not serve services. */
+    private static Optional<ClientWire.Connected> greeting(
+            GroupContext shared, ActorRef<ClientWire.ToNode> gateway) {
+        boolean leads = shared.published().fence().isPresent();
+        return shared.identity()
+                .claims(shared.group())
+                .map(claims -> new ClientWire.Connected(gateway, true, leads, claims));
     }
 
     private static void subscribe(ActorContext<GroupActorMessage> context) {
@@ -238,7 +260,9 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
 
     /** Spares the local actors the wait for a leader on the lost node to time out. */
     private Behavior<GroupActorMessage> onMemberLost(MemberLost m) {
+        // A stranger may have the replica id of the leader's node.
         RingfenceConfig.replicaOf(m.member().getRoles())
+                .filter(replica -> !shared.identity().verdict().isStranger(m.member()))
                 .map(LeaderManagerMessage.NodeLost::new)
                 .ifPresent(refs.leadership()::tell);
         if (m.exited()) {
@@ -278,6 +302,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
 
     /** A transient failure, such as a database outage, is retried. Corrupt data is fatal. */
     private Behavior<GroupActorMessage> onRecoveryFailed(RecoveryFailed m) {
+        shared.identity().unreadable();
         return PermanentFailure.is(m.cause()) ? stopFailed(m.cause()) : this;
     }
 
@@ -323,6 +348,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         if (stopped) return this;
         stopped = true;
         shared.types().stopped();
+        shared.identity().unreadable();
         boolean keepsRunning = shared.isPartition() || hosted.ended(shared.group(), reason);
         // A removed replica has not failed, so it is not reported if its node is about to stop.
         if (keepsRunning || reason instanceof Poisoned) {

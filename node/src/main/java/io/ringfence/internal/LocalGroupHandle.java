@@ -30,6 +30,7 @@ import io.ringfence.api.internal.client.SessionRequester;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.internal.message.GroupActorMessage;
@@ -60,7 +61,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** The {@link GroupHandle} of a node that hosts a replica of the group. */
-final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
+final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaIdentity.Holder {
     private static final Duration BUSY_ALLOWANCE = Duration.ofMinutes(1);
     private static final String STOPPING = "this node stops";
 
@@ -246,6 +247,11 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R> {
 
     void markAsTable() {
         isTable = true;
+    }
+
+    @Override
+    public ReplicaIdentity identity() {
+        return shared.identity();
     }
 
     RunningReplica<C, R> running() {

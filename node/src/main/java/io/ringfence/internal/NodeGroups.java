@@ -39,11 +39,13 @@ import io.ringfence.internal.context.LeaderDecisions;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.ReleaseGauges;
+import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.context.StateGauges;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.leader.BalanceActor;
 import io.ringfence.internal.membership.ForcedDisconnect;
 import io.ringfence.internal.membership.GroupNodes;
+import io.ringfence.internal.membership.NamesakesActor;
 import io.ringfence.internal.membership.ProcessProbes;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.internal.membership.SoleOwnership;
@@ -120,6 +122,7 @@ public final class NodeGroups {
     private final DataOwnership data;
     private final ChunkStores chunkStores;
     private final ActorRef<BalanceActor.Command> balance;
+    private final ActorRef<NamesakesActor.Command> namesakes;
 
     private record Started<C, R>(Group<?, C, R> group, LocalGroupHandle<C, R> handle) {}
 
@@ -136,6 +139,7 @@ public final class NodeGroups {
         this.data = new DataOwnership(system);
         this.chunkStores = ChunkStores.of(system.settings().config());
         this.balance = system.systemActorOf(BalanceActor.create(), "ringfence-balance", DISPATCHER);
+        this.namesakes = NamesakesActor.start(system, settings.replica(), DISPATCHER);
         if (!settings.clockOffset().isZero()) {
             system.log().warn("the clock is shifted by {}, for a test", settings.clockOffset());
         }
@@ -169,11 +173,14 @@ public final class NodeGroups {
                             + " is Partitioned: call Group.withPartitions, and start it with a"
                             + " ReplicaHost");
         }
-        return local(group, () -> checked(types(group), group.machine(), List.of(group.name())));
+        return local(
+                group,
+                () -> checked(types(group), group.machine(), List.of(group.name())),
+                ReplicaIdentity.Role.PLAIN);
     }
 
     private <S, C, R> LocalGroupHandle<C, R> local(
-            Group<S, C, R> group, Supplier<GroupTypes> types) {
+            Group<S, C, R> group, Supplier<GroupTypes> types, ReplicaIdentity.Role role) {
         Started<?, ?> before = started.get(group.name());
         if (before != null) return existingHandle(before, group);
         Roster roster = roster(group);
@@ -186,6 +193,7 @@ public final class NodeGroups {
                         .verdict()
                         .thenApply(why -> why.map(text -> group.name() + ": " + text)));
         hosted.started(group.name());
+        NamesakesActor.add(system, namesakes, shared, role);
         LocalGroupHandle<C, R> handle = startHandle(machine, shared);
         reachability.addGroup(
                 group.name(),
@@ -248,7 +256,11 @@ public final class NodeGroups {
                 IntStream.range(0, group.partitions())
                         .mapToObj(number -> Partition.name(group.name(), number))
                         .toList();
-        var table = local(tableOf(group), () -> checked(types.forTable(), group.machine(), names));
+        var table =
+                local(
+                        tableOf(group),
+                        () -> checked(types.forTable(), group.machine(), names),
+                        ReplicaIdentity.Role.TABLE);
         hosted.tableStarted();
         GroupTypes activated = table.running().shared().types();
         NodePartitions<C, R> partitions =
@@ -260,7 +272,7 @@ public final class NodeGroups {
                                 group.partitions(),
                                 group.voters(),
                                 table.running(),
-                                new PartitionStarter(types, directory),
+                                new PartitionStarter(types, directory, table.running().shared()),
                                 () -> data.current().map(DataOwnership.Held::ownership),
                                 meterFactory.with(
                                         "replica",
@@ -295,8 +307,10 @@ public final class NodeGroups {
 
         private final GroupTypes types;
         private final Path directory;
+        private final GroupContext table;
 
-        PartitionStarter(GroupTypes types, Path directory) {
+        PartitionStarter(GroupTypes types, Path directory, GroupContext table) {
+            this.table = table;
             this.directory = directory;
             this.types = types;
         }
@@ -315,6 +329,7 @@ public final class NodeGroups {
                 shared = createContext(roster, bound, own, Optional.of(peers), files);
             }
             hosted.partitionStarted();
+            NamesakesActor.add(system, namesakes, shared, ReplicaIdentity.Role.partitionOf(table));
             LocalGroupHandle<C, R> handle =
                     spawn(bound, shared, GroupNodes.nameOf(roster.group()) + "." + ++runs);
             handle.guardMembers(
@@ -332,6 +347,7 @@ public final class NodeGroups {
         @Override
         public CompletionStage<?> stop(RunningReplica<?, ?> replica) {
             hosted.partitionStopped();
+            namesakes.tell(new NamesakesActor.Stopped(replica.shared().group()));
             return Patterns.gracefulStop(
                             Adapter.toClassic(replica.actor()),
                             STOP_TIMEOUT,

@@ -1,6 +1,7 @@
 package io.ringfence.api.internal;
 
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -13,6 +14,10 @@ import java.util.zip.CRC32C;
  */
 public record Partition(int number, int count) {
     public static final int COUNT_MAX = 64;
+
+    /** Sessions store this text, so it cannot change. */
+    private static final String MISROUTED =
+            "its sender has another key function, or an outdated number of partitions";
 
     /** A state machine that is not split. */
     public static final Partition WHOLE = new Partition(0, 1);
@@ -40,8 +45,12 @@ public record Partition(int number, int count) {
         int owner = of(key, count);
         if (owner == number) return;
         throw new IllegalArgumentException(
-                ("the command's key belongs to partition %d of %d, and not to partition %d: its"
-                     + " sender has another key function, or an outdated number of partitions")
-                        .formatted(owner, count, number));
+                "the command's key belongs to partition %d of %d, and not to partition %d: %s"
+                        .formatted(owner, count, number, MISROUTED));
+    }
+
+    /** Whether a partition has rejected a request because the key is not its own. */
+    public static boolean isMisrouted(Rejection rejection) {
+        return rejection.reason().contains(MISROUTED);
     }
 }

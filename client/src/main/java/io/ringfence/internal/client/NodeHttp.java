@@ -34,6 +34,7 @@ public final class NodeHttp implements AutoCloseable {
 
     private final Connections connections;
     private final Optional<String> token;
+    private final KnownGroup group = new KnownGroup();
 
     /** The addresses that have sent a response, and when they last did. */
     private final Map<URI, Long> responded = new ConcurrentHashMap<>();
@@ -74,6 +75,7 @@ public final class NodeHttp implements AutoCloseable {
     /** Like {@link #send} for a read with a streaming response. */
     public HttpStream open(URI node, HttpRequest request, Duration within) throws IOException {
         HttpStream stream = exchange(node, () -> connections.open(node, prepared(request), within));
+        group.learn(stream.head());
         if (isFromNode(stream.head())) return stream;
         stream.close();
         throw new ForeignResponse(node, stream.head());
@@ -120,9 +122,10 @@ public final class NodeHttp implements AutoCloseable {
     /** The node compares the path that arrives with the one in this header. */
     private HttpRequest prepared(HttpRequest request) {
         HttpRequest sent =
-                token.isEmpty()
-                        ? request
-                        : request.header("Authorization", "Bearer " + token.get());
+                group.addTo(
+                        token.isEmpty()
+                                ? request
+                                : request.header("Authorization", "Bearer " + token.get()));
         int query = request.path().indexOf('?');
         String path = query < 0 ? request.path() : request.path().substring(0, query);
         boolean fragile = path.contains("%") || path.contains("//");
@@ -157,8 +160,8 @@ public final class NodeHttp implements AutoCloseable {
         }
     }
 
-    private static HttpResponse requireFromNode(URI node, HttpResponse response)
-            throws ForeignResponse {
+    private HttpResponse requireFromNode(URI node, HttpResponse response) throws ForeignResponse {
+        group.learn(response);
         if (isFromNode(response)) return response;
         throw new ForeignResponse(node, response);
     }

@@ -10,6 +10,9 @@ public final class Rosters {
     /** See {@code RingfenceConfig.ROLE}. */
     public static final String ROLE = "ringfence";
 
+    /** The cluster role of nodes whose release tells others the identities of its groups. */
+    public static final String IDENTIFIES = ROLE + "-identifies";
+
     private static final String JOIN = "ringfence.join";
     private static final String READER = "ringfence.reader";
 

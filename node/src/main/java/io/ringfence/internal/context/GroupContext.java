@@ -78,6 +78,10 @@ public record GroupContext(
         return new KnownMembers(roster, replica(), published);
     }
 
+    public ReplicaIdentity identity() {
+        return published.identity();
+    }
+
     public boolean isPartition() {
         return placed.isPresent();
     }

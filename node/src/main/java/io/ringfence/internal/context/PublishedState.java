@@ -51,6 +51,7 @@ public final class PublishedState {
     private volatile boolean allCanCloseSessions;
     private volatile Runnable onHalt = () -> {};
     private final LaterCommands laterCommands;
+    private final ReplicaIdentity identity = new ReplicaIdentity();
     private final OverdueTasks overdueTasks = new OverdueTasks();
     private final List<Runnable> fenceListeners = new CopyOnWriteArrayList<>();
 
@@ -76,7 +77,12 @@ public final class PublishedState {
     public void replica(View now) {
         boolean halts = now.volatileState().halted().isPresent() && halted().isEmpty();
         replica = Optional.of(now);
+        identity.read(now.state());
         if (halts) onHalt.run();
+    }
+
+    ReplicaIdentity identity() {
+        return identity;
     }
 
     /** A full group recognizes a retry by these sessions. */

@@ -234,9 +234,7 @@ public final class LeaderManagerActor extends AbstractBehavior<LeaderManagerMess
 
     /** The nodes of a partition also change without an event of the cluster. */
     private Behavior<LeaderManagerMessage> onNodeJoined() {
-        if (shared.isPartition()) {
-            localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
-        }
+        localLeader.ifPresent(own -> own.tell(new LeaderMessage.MembershipChanged()));
         return decide(new ManagerMessage.NodeJoined());
     }
 

@@ -18,6 +18,7 @@ import akka.cluster.typed.Subscribe;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Asks;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.StatusMessage;
 import java.time.Duration;
@@ -28,7 +29,8 @@ import java.util.Set;
 /**
  * Detects another node that runs the same replica, started from a copy of its data. While both run,
  * neither responds to a leader. The node that joined later stops, and logs both addresses. A
- * replica that has moved is not a duplicate, because nothing responds at its old address.
+ * replica that has moved is not a duplicate, because nothing responds at its old address, and
+ * neither is a replica of another group.
  */
 public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateReplicaActor.Command> {
     public sealed interface Command {}
@@ -60,6 +62,11 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
                         Behaviors.<Command>setup(
                                 context -> new DuplicateReplicaActor(context, shared, sole, group)))
                 .onFailure(SupervisorStrategy.restart());
+    }
+
+    /** The verdict on the replica's identity has changed. */
+    public static void recheck(ActorRef<Command> actor) {
+        actor.tell(Changed.INSTANCE);
     }
 
     private DuplicateReplicaActor(
@@ -105,6 +112,12 @@ public final class DuplicateReplicaActor extends AbstractBehavior<DuplicateRepli
         Set<Member> all = new HashSet<>();
         m.state().getMembers().forEach(all::add);
         if (!all.contains(self)) return this;
+        ReplicaIdentity.Verdict verdict = shared.identity().verdict();
+        if (!verdict.permits()) {
+            sole.markUncertain();
+            return this;
+        }
+        all.removeIf(member -> verdict.isStranger(member) || verdict.isStarting(member));
         all.removeIf(member -> !mayBeThisReplica(member, m.state()));
         // An unresponsive member may only be slow, so it is polled until it responds or is gone.
         all.stream().filter(member -> !alive.contains(member.uniqueAddress())).forEach(this::ping);

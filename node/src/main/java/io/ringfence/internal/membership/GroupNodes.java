@@ -15,6 +15,7 @@ import akka.cluster.typed.GetCurrentState;
 import akka.cluster.typed.Subscribe;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
@@ -32,7 +33,8 @@ import java.util.TreeSet;
 
 /**
  * The addresses of a group's actors on all nodes, from the cluster's membership: a member's role
- * names its replica, and the actors have the same paths everywhere. Immutable.
+ * names its replica, and the actors have the same paths everywhere. The nodes of other groups of
+ * that name are left out. Immutable.
  *
  * @param successors the replicas whose nodes can take over: reachable, not leaving, and of a recent
  *     release
@@ -112,8 +114,15 @@ public record GroupNodes(
         Set<ReplicaId> alive = new TreeSet<>();
         Set<ReplicaId> successors = new TreeSet<>();
         Set<ReplicaId> leaving = new TreeSet<>();
-        for (ReplicaId replica : relevantReplicas(state, shared)) {
-            Optional<Member> member = memberOf(replica, state.getMembers(), unreachable);
+        ReplicaIdentity.Verdict verdict = shared.identity().verdict();
+        List<Member> ours = new ArrayList<>();
+        Set<Member> avoided = new HashSet<>(unreachable);
+        for (Member member : state.getMembers()) {
+            if (!verdict.isStranger(member)) ours.add(member);
+            if (verdict.isStarting(member)) avoided.add(member);
+        }
+        for (ReplicaId replica : relevantReplicas(ours, shared)) {
+            Optional<Member> member = memberOf(replica, ours, avoided);
             member.map(m -> node(resolver, m.address().toString(), shared))
                     .ifPresent(node -> nodes.put(replica, node));
             if (member.isEmpty()) continue;
@@ -127,7 +136,7 @@ public record GroupNodes(
     }
 
     /** The initial voters, the current members, and the replicas that are waiting to be added. */
-    private static Set<ReplicaId> relevantReplicas(CurrentClusterState state, GroupContext shared) {
+    private static Set<ReplicaId> relevantReplicas(List<Member> members, GroupContext shared) {
         if (shared.warmup()) return Set.of();
         Set<ReplicaId> wanted = new TreeSet<>(shared.members().replicas());
         if (shared.isPartition()) {
@@ -135,7 +144,7 @@ public record GroupNodes(
             return wanted;
         }
         wanted.addAll(shared.members().initialVoters());
-        for (Member member : state.getMembers()) {
+        for (Member member : members) {
             if (!member.hasRole(RingfenceConfig.JOINS)) continue;
             wanted.addAll(RingfenceConfig.replicaOf(member.getRoles()).stream().toList());
         }

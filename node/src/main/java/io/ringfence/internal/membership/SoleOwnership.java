@@ -43,7 +43,7 @@ public final class SoleOwnership implements Ownership {
         sole = true;
     }
 
-    /** Another node may run this replica, or this node has not joined a cluster yet. */
+    /** Another node may run this replica, or this node does not know the other members yet. */
     synchronized void markUncertain() {
         sole = false;
     }

@@ -24,7 +24,10 @@ public interface GroupActorMessage {
     /** The leader on this node has failed permanently. */
     record LeaderFailed(Throwable cause) implements GroupActorMessage {}
 
-    /** An older member runs the same replica. The cause is a message for the operator. */
+    /**
+     * An older member runs the same replica, or a later group has replaced this one. The cause is a
+     * message for the operator.
+     */
     record Duplicate(String cause) implements GroupActorMessage {}
 
     /** This node's replica was removed from the group. */

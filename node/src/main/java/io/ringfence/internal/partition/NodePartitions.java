@@ -86,8 +86,8 @@ public final class NodePartitions<C, R> {
                         host.machine()::key,
                         host.table().shared().settings().leader().commandBytesMax());
         this.table = new TableClient(host.table());
-        this.presence = new Presence(host.system(), role);
-        this.reports = new Reports(host.system(), host.group(), role, host.here());
+        this.presence = new Presence(host.system(), role, host.table().shared().identity());
+        this.reports = new Reports(host.system(), role, host.table().shared());
         this.inFlight = new RequestsInFlight(thread);
         this.admission = new Admission(host, table, inFlight);
         this.replicas = new LocalReplicas<>(host, table, router, gate, this::view, inFlight);
@@ -146,6 +146,7 @@ public final class NodePartitions<C, R> {
         Placement placement = table.newest();
         // Starting replicas would delay the join, which has a timeout.
         if (!presence.up().contains(host.here()) && replicas.running().isEmpty()) return;
+        if (!host.table().shared().identity().verdict().permits()) return;
         if (!admission.admits(placement)) return;
         gate.follow(placement.pause());
         if (gate.isOverdue() && inFlight.isFree(gate)) {

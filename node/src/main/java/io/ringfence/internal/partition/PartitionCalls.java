@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.internal.membership.GroupNodes;
+import io.ringfence.internal.message.JsonExchange;
 import io.ringfence.protocol.ReplicaId;
 import java.time.Duration;
 import java.util.Comparator;

@@ -8,6 +8,7 @@ import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.membership.ReachabilityState;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,13 +31,15 @@ final class Presence {
 
     private final ActorSystem<?> system;
     private final String role;
+    private final ReplicaIdentity table;
     private final Map<String, UniqueAddress> processes = new HashMap<>();
     private final Map<String, Deadline> unsteady = new HashMap<>();
     private final Map<String, Deadline> missed = new ConcurrentHashMap<>();
     private volatile Set<String> up = Set.of();
     private Deadline calm = Deadline.after(Duration.ZERO);
 
-    Presence(ActorSystem<?> system, String role) {
+    Presence(ActorSystem<?> system, String role, ReplicaIdentity table) {
+        this.table = table;
         this.system = system;
         this.role = role;
     }
@@ -59,6 +62,8 @@ final class Presence {
 
     private boolean isUp(Member member, CurrentClusterState state) {
         return member.hasRole(role)
+                && !table.verdict().isStranger(member)
+                && !table.verdict().isStarting(member)
                 && STAYING.contains(member.status())
                 && !state.getUnreachable().contains(member)
                 && !ReachabilityState.of(system).isGone(member.address().toString());

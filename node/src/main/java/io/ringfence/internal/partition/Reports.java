@@ -16,8 +16,13 @@ import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.typed.Cluster;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.ReplicaIdentity;
+import io.ringfence.protocol.identity.GroupIdentity;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -35,7 +40,11 @@ final class Reports {
     private static final ObjectMapper JSON =
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
+    /** The field of a report that has the identity of its node's placement table. */
+    private static final String IDENTITY = "identity";
+
     private final String here;
+    private final ReplicaIdentity table;
     private final SelfUniqueAddress self;
     private final akka.actor.ActorRef replicator;
     private final akka.actor.ActorRef listener;
@@ -45,7 +54,8 @@ final class Reports {
     /** What the register of this node contains. After a restart that may be an old report. */
     private volatile String stored = "";
 
-    Reports(ActorSystem<?> system, String group, String role, String here) {
+    Reports(ActorSystem<?> system, String role, GroupContext table) {
+        String group = table.group();
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
         ReplicatorSettings settings =
                 ReplicatorSettings.apply(classic)
@@ -53,7 +63,8 @@ final class Reports {
                         .withDurableKeys(Set.<String>of())
                         .withGossipInterval(FiniteDuration.fromNanos(GOSSIP.toNanos()))
                         .withNotifySubscribersInterval(FiniteDuration.fromNanos(NOTIFY.toNanos()));
-        this.here = here;
+        this.here = table.replica().name();
+        this.table = table.identity();
         this.self = new SelfUniqueAddress(Cluster.get(system).selfMember().uniqueAddress());
         this.replicator =
                 classic.systemActorOf(Replicator.props(settings), "ringfence.replicator-" + group);
@@ -71,9 +82,22 @@ final class Reports {
         if (message instanceof Replicator.Changed<?> changed) {
             String text = (String) ((LWWRegister<?>) changed.dataValue()).getValue();
             if (changed.key().id().equals(here)) stored = text;
-            else all.put(changed.key().id(), JSON.readValue(text, NodeReport.class));
+            else onReport(changed.key().id(), JSON.readTree(text));
         }
         return Behaviors.same();
+    }
+
+    /** A node of another group may have the name of one of this group. */
+    private void onReport(String node, JsonNode report) throws JsonProcessingException {
+        boolean stranger =
+                report.has(IDENTITY)
+                        && GroupIdentity.parse(report.get(IDENTITY).asText())
+                                .isStrangerTo(identity());
+        if (!stranger) all.put(node, JSON.treeToValue(report, NodeReport.class));
+    }
+
+    private GroupIdentity identity() {
+        return table.own().orElse(GroupIdentity.NONE);
     }
 
     /** Receives the reports of those nodes from now on. For one thread. */
@@ -90,7 +114,8 @@ final class Reports {
      */
     void publish(NodeReport own, boolean urgent) {
         all.put(here, own);
-        String text = JSON.valueToTree(own).toString();
+        String text =
+                JSON.<ObjectNode>valueToTree(own).put(IDENTITY, identity().toString()).toString();
         if (text.equals(stored)) return;
         Replicator.WriteConsistency reach =
                 urgent ? new Replicator.WriteAll(WRITE_TIMEOUT) : Replicator.writeLocal();

@@ -14,31 +14,36 @@ import io.ringfence.protocol.Payload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Accepts requests from clients whose nodes host no replica, and dispatches them locally. */
 public final class ClientGatewayActor {
     private ClientGatewayActor() {}
 
-    /** {@code taker} dispatches requests; {@code leads} says whether this node has the leader. */
+    /** What the gateway tells a service that connects; empty while it must not serve any. */
+    public interface Greeting {
+        Optional<ClientWire.Connected> of(ActorRef<ClientWire.ToNode> gateway);
+    }
+
+    /** {@code taker} dispatches requests. */
     public static Behavior<ClientWire.ToNode> create(
             Consumer<List<ClientRequest>> taker,
             ActorRef<RouterMessage> router,
-            BooleanSupplier leads) {
+            Greeting greeting) {
         return Behaviors.setup(
                 context -> {
                     ServiceAnswers answers = new ServiceAnswers(context.getExecutionContext());
                     Backlogs backlogs = Backlogs.of(context.getSystem());
                     ActorRef<ServiceNewsActor.Command> news =
                             context.spawn(
-                                    ServiceNewsActor.create(context.getSelf(), router, leads),
+                                    ServiceNewsActor.create(context.getSelf(), router, greeting),
                                     "news",
                                     DispatcherSelector.sameAsParent());
                     return Behaviors.receive(ClientWire.ToNode.class)
                             .onMessage(
                                     ClientWire.Connect.class,
-                                    m -> open(m, context.getSelf(), leads.getAsBoolean(), news))
+                                    m -> open(m, greeting.of(context.getSelf()), news))
                             .onAnyMessage(m -> take(m, taker, answers, backlogs))
                             .build();
                 });
@@ -46,11 +51,10 @@ public final class ClientGatewayActor {
 
     private static Behavior<ClientWire.ToNode> open(
             ClientWire.Connect m,
-            ActorRef<ClientWire.ToNode> self,
-            boolean leads,
+            Optional<ClientWire.Connected> greeting,
             ActorRef<ServiceNewsActor.Command> news) {
         if (m.acceptsNotifications()) news.tell(new ServiceNewsActor.Connects(m.replyTo()));
-        m.replyTo().tell(new ClientWire.Connected(self, true, leads));
+        greeting.ifPresent(m.replyTo()::tell);
         return Behaviors.same();
     }
 

@@ -142,8 +142,7 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
     /** The leaders known at each address when its process exited. Kept only briefly. */
     private final Map<String, Set<ActorRef<LeaderMessage>>> leadersAtExit = new HashMap<>();
 
-    private LeaderHint<Announcement> hint =
-            new LeaderHint<>(Term.ZERO, Announcement.none("no leader is known yet"));
+    private LeaderHint<Announcement> hint = noLeader();
 
     public static Behavior<RouterMessage> create(GroupContext shared, Backlogs backlogs) {
         Set<ActorRef<ServingState>> subscribers = new LinkedHashSet<>();
@@ -228,6 +227,10 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             return this;
         }
         ActorRef<LeaderMessage> leader = announcement.leader().get();
+        if (!shared.identity().verdict().permits() || followsForeignLeader()) {
+            pendingRequests.holdBack("the leader is not known to be of this node's group");
+            return this;
+        }
         if (backlogs.isFull(leader)) {
             pendingRequests.holdBack();
             return this;
@@ -267,6 +270,9 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
         if (pendingRequests.hasEnded(m.leader()) || ignoredLeaders.contains(m.leader())) {
             return this;
         }
+        // Its epoch says nothing about the leaders of this group.
+        if (followsForeignLeader()) follow(noLeader());
+        if (isForeign(m.leader(), m.epoch(), m.serving())) return this;
         onAnnouncement(m);
         // Arrives after all requests sent to that leader, and no more will be sent.
         if (m.draining()) {
@@ -274,6 +280,22 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
             drainingLeader = Optional.of(m.leader());
         }
         return this;
+    }
+
+    private static LeaderHint<Announcement> noLeader() {
+        return new LeaderHint<>(Term.ZERO, Announcement.none("no leader is known yet"));
+    }
+
+    /** A leader may announce itself before this node has read its replica, or met the others. */
+    private boolean followsForeignLeader() {
+        Announcement known = hint.word();
+        return known.leader().isPresent()
+                && isForeign(known.leader().get(), hint.epoch(), known.serving());
+    }
+
+    private boolean isForeign(ActorRef<?> leader, Term epoch, ServingState serving) {
+        return serving instanceof ServingState.Serving
+                && shared.identity().isForeign(leader.path().address(), epoch);
     }
 
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose

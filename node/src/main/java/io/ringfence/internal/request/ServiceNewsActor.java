@@ -14,7 +14,6 @@ import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.ServingState;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /**
  * Notifies connected clients at once of what they would otherwise learn only through Akka's failure
@@ -33,26 +32,25 @@ final class ServiceNewsActor extends AbstractBehavior<ServiceNewsActor.Command> 
     private record ServingChanged(ServingState serving) implements Command {}
 
     private final ActorRef<ClientWire.ToNode> gateway;
-    private final BooleanSupplier leads;
+    private final ClientGatewayActor.Greeting greeting;
     private final DeathWatch deaths;
     private final Set<ActorRef<ClientWire.ToService>> services = new HashSet<>();
 
-    /** {@code leads} says whether the serving leader is on this node. */
     static Behavior<Command> create(
             ActorRef<ClientWire.ToNode> gateway,
             ActorRef<RouterMessage> router,
-            BooleanSupplier leads) {
-        return Behaviors.setup(context -> new ServiceNewsActor(context, gateway, router, leads));
+            ClientGatewayActor.Greeting greeting) {
+        return Behaviors.setup(context -> new ServiceNewsActor(context, gateway, router, greeting));
     }
 
     private ServiceNewsActor(
             ActorContext<Command> context,
             ActorRef<ClientWire.ToNode> gateway,
             ActorRef<RouterMessage> router,
-            BooleanSupplier leads) {
+            ClientGatewayActor.Greeting greeting) {
         super(context);
         this.gateway = gateway;
-        this.leads = leads;
+        this.greeting = greeting;
         this.deaths = DeathWatch.of(context, Ended::new);
         ActorRef<ProcessProbes.Ended> ended =
                 context.messageAdapter(
@@ -84,8 +82,11 @@ final class ServiceNewsActor extends AbstractBehavior<ServiceNewsActor.Command> 
     }
 
     private Behavior<Command> onServingChanged(ServingChanged m) {
-        boolean here = m.serving() instanceof ServingState.Serving && leads.getAsBoolean();
-        return here ? broadcast(new ClientWire.Connected(gateway, true, true)) : this;
+        if (!(m.serving() instanceof ServingState.Serving)) return this;
+        return greeting.of(gateway)
+                .filter(ClientWire.Connected::leads)
+                .map(this::broadcast)
+                .orElse(this);
     }
 
     private Behavior<Command> broadcast(ClientWire.ToService news) {

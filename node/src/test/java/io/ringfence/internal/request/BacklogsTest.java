@@ -30,6 +30,7 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -142,7 +143,9 @@ class BacklogsTest {
         ActorRef<ClientWire.ToNode> gateway =
                 HERE.spawn(
                         ClientGatewayActor.create(
-                                taker, HERE.<RouterMessage>createTestProbe().ref(), () -> true));
+                                taker,
+                                HERE.<RouterMessage>createTestProbe().ref(),
+                                self -> Optional.empty()));
         ActorRef<ClientWire.ToService> service = stalled();
         service.tell(new ClientWire.ProcessEnded("blocks the service"));
         int each = 5 * FITTING;

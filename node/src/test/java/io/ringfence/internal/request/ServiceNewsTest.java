@@ -16,6 +16,7 @@ import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,13 @@ class ServiceNewsTest {
     private final TestProbe<ClientWire.ToService> service = kit.createTestProbe();
     private final AtomicBoolean leads = new AtomicBoolean();
     private final ActorRef<ClientWire.ToNode> gateway =
-            kit.spawn(ClientGatewayActor.create(request -> {}, router.getRef(), leads::get));
+            kit.spawn(
+                    ClientGatewayActor.create(
+                            request -> {},
+                            router.getRef(),
+                            self ->
+                                    Optional.of(
+                                            new ClientWire.Connected(self, true, leads.get()))));
 
     @AfterEach
     void stop() {

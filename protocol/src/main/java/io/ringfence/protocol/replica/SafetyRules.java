@@ -270,6 +270,19 @@ public class SafetyRules {
     }
 
     /**
+     * A later bootstrap may replace the current one until a log has an entry beyond the origin, so
+     * only such an entry makes a replica's identity final (ADR 0077).
+     */
+    boolean isSettled(ReplicaState s, Founding founding) {
+        return s.log().lastId().compareTo(founding.origin()) > 0;
+    }
+
+    /** Groups that started empty have no order, because their terms count only elections. */
+    long generation(Term bootstrap) {
+        return GroupRecovery.follows(bootstrap) ? bootstrap.value() : 0;
+    }
+
+    /**
      * The latest membership in the log applies, committed or not. Otherwise the old and the new
      * voters could form independent quorums.
      */

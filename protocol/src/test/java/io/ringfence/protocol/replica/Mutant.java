@@ -230,6 +230,22 @@ public enum Mutant {
                     return true;
                 }
             }),
+    /** A replica takes a bootstrap for final that a later one may still replace. */
+    IDENTITY_TOO_EARLY(
+            new SafetyRules() {
+                @Override
+                boolean isSettled(ReplicaState s, Founding founding) {
+                    return true;
+                }
+            }),
+    /** A recovered group is not later than the one that it replaces. */
+    GENERATION_KEPT(
+            new SafetyRules() {
+                @Override
+                long generation(Term bootstrap) {
+                    return 0;
+                }
+            }),
     /** A recovering replica votes and acknowledges like a voter. */
     PATIENTS_COUNT(
             new SafetyRules() {

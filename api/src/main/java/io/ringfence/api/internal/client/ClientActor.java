@@ -11,8 +11,12 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import com.typesafe.config.Config;
 import io.ringfence.api.Codec;
+import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -41,6 +46,16 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private static final String ENDED = "the process of the node that had the request has ended";
     private static final String UNREACHABLE = "the node that had the request is unreachable";
+    private static final Outcome<Payload> EARLIER_GROUP =
+            new Outcome.Rejected<>(
+                    new Rejection.NotServing("a node of an earlier group of this name responded"));
+
+    /**
+     * The group of a client.
+     *
+     * @param retired whether the group is a partition that a restore has left out
+     */
+    record Target(String group, LongSupplier waitingBytesMax, BooleanSupplier retired) {}
 
     public sealed interface Command {}
 
@@ -70,10 +85,17 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private final int requestsMax;
     private final LongSupplier waitingBytesMax;
     private final Duration tick;
+    private final KnownGroups groups;
+    private final BooleanSupplier retired;
     private final PendingRequests<ActorRef<ClientWire.ToNode>> pendingRequests;
     private final ActorRef<ClientWire.ToService> gatewayAdapter;
     private Optional<ActorRef<ClientWire.ToNode>> gateway = Optional.empty();
     private boolean acceptsBatches;
+
+    /** What the gateway has said of its group, and when that was last checked. */
+    private List<ClientWire.Claim> claims = List.of();
+
+    private long checkedRevision;
 
     /** The nodes that were reported as dead or unreachable, and whose liveness check is pending. */
     private final Set<String> suspected = new HashSet<>();
@@ -97,13 +119,18 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             Codec<C, R> codec,
             int bytesMax,
             LongSupplier waitingBytesMax) {
-        Callbacks callbacks = new Callbacks(group, system.executionContext());
+        return start(
+                system, name, new Target(group, waitingBytesMax, () -> false), codec, bytesMax);
+    }
+
+    static <C, R> Requester<C, R> start(
+            ActorSystem<?> system, String name, Target target, Codec<C, R> codec, int bytesMax) {
+        Callbacks callbacks = new Callbacks(target.group(), system.executionContext());
         NewRequests fresh = new NewRequests();
         Behavior<Command> behavior =
                 Actors.withTimers(
                         (context, timers) ->
-                                new ClientActor(
-                                        context, timers, group, fresh, callbacks, waitingBytesMax));
+                                new ClientActor(context, timers, target, fresh, callbacks));
         ActorRef<Command> actor = system.systemActorOf(behavior, name, Props.empty());
         Runnable wake = () -> actor.tell(new Arrived());
         return new Requester<>(callbacks, codec, bytesMax, system, one -> fresh.add(one, wake));
@@ -112,17 +139,18 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private ClientActor(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            String group,
+            Target target,
             NewRequests fresh,
-            Callbacks callbacks,
-            LongSupplier waitingBytesMax) {
+            Callbacks callbacks) {
         super(context);
         Config settings = context.getSystem().settings().config().getConfig("ringfence.client");
         this.fresh = fresh;
         this.callbacks = callbacks;
-        this.waitingBytesMax = waitingBytesMax;
+        this.waitingBytesMax = target.waitingBytesMax();
+        this.retired = target.retired();
+        this.groups = KnownGroups.of(context.getSystem());
         context.setLoggerName(ClientActor.class);
-        this.group = group;
+        this.group = target.group();
         this.nodes = new HostingNodes(context.getSystem(), group);
         this.gateways = DeathWatch.of(context, GatewayTerminated::new);
         this.backlogs = Backlogs.of(context.getSystem());
@@ -168,7 +196,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private Behavior<Command> dispatch() {
-
+        if (checkedRevision != groups.revision()) checkGateway();
         if (gateway.isEmpty()) return this;
         if (backlogs.isFull(gateway.get())) {
             pendingRequests.holdBack();
@@ -182,6 +210,16 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             backlogs.sent(gateway.get(), RequestBatches.bytes(batch));
         }
         return this;
+    }
+
+    /** Leaves a gateway whose group has been replaced. */
+    private void checkGateway() {
+        checkedRevision = groups.revision();
+        Optional<String> refusal = gateway.flatMap(any -> groups.refusal(claims));
+        if (refusal.isEmpty()) return;
+        pendingRequests.takeBackFrom(gateway.get(), refusal.get());
+        gateway = Optional.empty();
+        connect();
     }
 
     private ClientWire.Request request(PendingRequests.PendingRequest<?> pending) {
@@ -248,31 +286,55 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     /** Switches to the gateway if there is none, or if it leads. Sent requests are not moved. */
     private void onConnected(ClientWire.Connected connected) {
         boolean known = gateway.equals(Optional.of(connected.gateway()));
-        if (known || !(gateway.isEmpty() || connected.leads())) return;
+        if (known) claims = connected.claims();
+        Optional<String> refusal = groups.refusal(connected.claims());
+        checkGateway();
+        if (gateway.isEmpty()) refusal.ifPresent(pendingRequests::holdBack);
+        if (known || refusal.isPresent() || !(gateway.isEmpty() || isBetter(connected))) return;
         // Ignore a message sent before the gateway terminated, or before its node was downed.
         if (pendingRequests.hasEnded(connected.gateway())) return;
         if (suspected.contains(nodes.addressOf(connected.gateway()))) return;
         if (!nodes.isReachable(connected.gateway())) return;
         gateway = Optional.of(connected.gateway());
         acceptsBatches = connected.acceptsBatches();
+        claims = connected.claims();
         gateways.watch(connected.gateway());
         getContext().getLog().info("using group {} at {}", group, connected.gateway());
     }
 
+    /** After a restore, a node of an older version may belong to the earlier group. */
+    private boolean isBetter(ClientWire.Connected other) {
+        boolean restored = groups.of(group).generation() > 0;
+        boolean differ = claims.isEmpty() != other.claims().isEmpty();
+        return restored && differ ? claims.isEmpty() : other.leads();
+    }
+
+    /** Only its epochs show that a node of an older version belongs to an earlier group. */
+    private boolean isOfEarlierGroup(ClientWire.Response response) {
+        return response.outcome() instanceof Outcome.Done<Payload> done
+                && !done.at().equals(EntryId.ZERO)
+                && claims.isEmpty()
+                && !groups.of(group).mayBeLedIn(done.at().epoch());
+    }
+
     private void onResponse(ClientWire.Response response) {
+        Outcome<Payload> outcome = isOfEarlierGroup(response) ? EARLIER_GROUP : response.outcome();
         // The node may be about to stop, or its replica has stopped. The request goes to the next
         // gateway, which may be the leader's if that has responded meanwhile.
-        if (PendingRequests.isNotServing(response.outcome())
+        if (PendingRequests.isNotServing(outcome)
                 && pendingRequests.receiverOf(response.id()).equals(gateway)) {
             gateway = Optional.empty();
         }
-        pendingRequests.settle(response.id(), response.outcome());
+        pendingRequests.settle(response.id(), outcome);
     }
 
     private Behavior<Command> onTick() {
         pendingRequests.expire(nowMillis());
         // Slow callbacks hold their requests back until now at the most.
         takeNewRequests();
+        if (gateway.isEmpty() && pendingRequests.size() > 0 && retired.getAsBoolean()) {
+            pendingRequests.giveUp("a restore has left out the partition " + group);
+        }
         boolean rests = !activeSinceTick && pendingRequests.size() == 0;
         if (rests != idle) timers.startTimerWithFixedDelay(new Tick(), rests ? IDLE_TICK : tick);
         idle = rests;

@@ -23,6 +23,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.identity.GroupIdentity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,6 +106,13 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                 .build();
     }
 
+    private static ClientProto.Opened.Claim record(ClientWire.Claim claim) {
+        return ClientProto.Opened.Claim.newBuilder()
+                .setGroup(claim.group())
+                .setIdentity(claim.identity().toString())
+                .build();
+    }
+
     private MessageLite.Builder builder(Object message) {
         if (message instanceof ClientWire.Connect m) {
             return ClientProto.Knock.newBuilder()
@@ -115,7 +123,8 @@ public final class ClientSerializer extends SerializerWithStringManifest {
             return ClientProto.Opened.newBuilder()
                     .setDoor(refs.text(m.gateway()))
                     .setTakesBundles(m.acceptsBatches())
-                    .setLeads(m.leads());
+                    .setLeads(m.leads())
+                    .addAllClaims(m.claims().stream().map(ClientSerializer::record).toList());
         }
         if (message instanceof ClientWire.ProcessEnded m) {
             return ClientProto.ProcessEnded.newBuilder().setAddress(m.address());
@@ -222,7 +231,15 @@ public final class ClientSerializer extends SerializerWithStringManifest {
 
     private ClientWire.Connected connected(ClientProto.Opened r) {
         ProtoValues.present(r.hasDoor());
-        return new ClientWire.Connected(refs.ref(r.getDoor()), r.getTakesBundles(), r.getLeads());
+        return new ClientWire.Connected(
+                refs.ref(r.getDoor()),
+                r.getTakesBundles(),
+                r.getLeads(),
+                r.getClaimsList().stream().map(ClientSerializer::claim).toList());
+    }
+
+    private static ClientWire.Claim claim(ClientProto.Opened.Claim r) {
+        return new ClientWire.Claim(r.getGroup(), GroupIdentity.parse(r.getIdentity()));
     }
 
     private static ClientWire.ProcessEnded ended(ClientProto.ProcessEnded r) {

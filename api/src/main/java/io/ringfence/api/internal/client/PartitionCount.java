@@ -6,6 +6,7 @@ import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.identity.GroupIdentity;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +21,7 @@ final class PartitionCount {
 
     private final String group;
     private final Requester<?, ?> table;
+    private final KnownGroups groups;
 
     /** The attempt that all callers share, or the one that succeeded. */
     private volatile CompletableFuture<Outcome<Integer>> attempt =
@@ -27,7 +29,11 @@ final class PartitionCount {
 
     private Deadline nextCheck = Deadline.after(Duration.ZERO);
 
-    PartitionCount(String group, Requester<?, ?> table) {
+    /** The identity of the table when the number was last checked. */
+    private volatile GroupIdentity checked = GroupIdentity.NONE;
+
+    PartitionCount(String group, Requester<?, ?> table, KnownGroups groups) {
+        this.groups = groups;
         this.group = group;
         this.table = table;
     }
@@ -39,6 +45,7 @@ final class PartitionCount {
 
     /** {@code Done} with the number, or {@code Rejected}. */
     CompletionStage<Outcome<Integer>> within(Deadline deadline) {
+        if (!groups.of(group).equals(checked)) onOtherGroup();
         CompletableFuture<Outcome<Integer>> known = attempt;
         if (known.getNow(null) instanceof Outcome.Done<Integer>) return known;
         Outcome<Integer> late = known.getNow(notYet("no node has responded"));
@@ -49,6 +56,13 @@ final class PartitionCount {
                                 isWorthRetrying(outcome, deadline)
                                         ? within(deadline)
                                         : CompletableFuture.completedFuture(outcome));
+    }
+
+    /** A watch at the wrong partition would not be rejected, so requests wait for the number. */
+    private synchronized void onOtherGroup() {
+        GroupIdentity now = groups.of(group);
+        if (now.supersedes(checked)) doubt(known());
+        checked = now;
     }
 
     private boolean isWorthRetrying(Outcome<Integer> outcome, Deadline deadline) {
@@ -70,10 +84,21 @@ final class PartitionCount {
                 .thenApply(this::count);
     }
 
-    /** A service may outlive the nodes, so a rejection makes it check the number again. */
-    <T> Outcome<T> checkedBy(Outcome<T> outcome) {
-        if (outcome instanceof Outcome.Rejected<T>) checkAgain();
-        return outcome;
+    /**
+     * Whether the group lacks that partition. A service may outlive the nodes, so this also checks
+     * the number again, for a later call.
+     */
+    boolean lacks(int partition) {
+        checkAgain();
+        return attempt.getNow(null) instanceof Outcome.Done<Integer> done
+                && partition >= done.result();
+    }
+
+    /** Makes all requests wait for the current number, unless that one has been replaced. */
+    synchronized void doubt(int count) {
+        if (attempt.getNow(null) instanceof Outcome.Done<Integer> done && done.result() == count) {
+            attempt = query().thenCompose(this::paced).toCompletableFuture();
+        }
     }
 
     private synchronized void checkAgain() {

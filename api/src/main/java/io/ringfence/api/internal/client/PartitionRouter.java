@@ -61,7 +61,7 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
         this.table =
                 ServiceClient.start(
                         system, group, suffix, codec, commandBytesMax, WaitingBytes::ofGroup);
-        this.count = new PartitionCount(group, table.requester());
+        this.count = new PartitionCount(group, table.requester(), KnownGroups.of(system));
         this.ref =
                 system.systemActorOf(
                         Behaviors.receiveMessage(this::onMessage),
@@ -95,11 +95,13 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
                 n ->
                         ServiceClient.start(
                                 system,
-                                Partition.name(group, n),
+                                new ClientActor.Target(
+                                        Partition.name(group, n),
+                                        () -> WaitingBytes.ofPartition(count.known()),
+                                        () -> count.lacks(n)),
                                 suffix,
                                 codec,
-                                commandBytesMax,
-                                () -> WaitingBytes.ofPartition(count.known())));
+                                commandBytesMax));
     }
 
     @Override
@@ -154,15 +156,49 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
             return Requester.rejected(
                     new Rejection.BadRequest("the request has no key: " + FailureText.part(e)));
         }
+        return withCount(deadline, known -> sendAmong(known, its, deadline, send));
+    }
+
+    private CompletionStage<Outcome<R>> withCount(
+            Deadline deadline, IntFunction<CompletionStage<Outcome<R>>> then) {
         return count.within(deadline)
                 .thenCompose(
                         known ->
                                 known instanceof Outcome.Done<Integer> done
-                                        ? unlessStopping(
-                                                () -> send.apply(Partition.of(its, done.result())))
+                                        ? then.apply(done.result())
                                         : CompletableFuture.completedFuture(
-                                                Requester.notDone(known)))
-                .thenApply(count::checkedBy);
+                                                Requester.notDone(known)));
+    }
+
+    /** Sends the request again if it was rejected because a restore has changed the number. */
+    private CompletionStage<Outcome<R>> sendAmong(
+            int used,
+            String its,
+            Deadline deadline,
+            IntFunction<CompletionStage<Outcome<R>>> send) {
+        return unlessStopping(() -> send.apply(Partition.of(its, used)))
+                .thenCompose(
+                        outcome ->
+                                isWorthRerouting(outcome, used, its)
+                                        ? withCount(
+                                                deadline,
+                                                now ->
+                                                        now == used
+                                                                ? CompletableFuture.completedFuture(
+                                                                        outcome)
+                                                                : sendAmong(
+                                                                        now, its, deadline, send))
+                                        : CompletableFuture.completedFuture(outcome));
+    }
+
+    private boolean isWorthRerouting(Outcome<R> outcome, int used, String its) {
+        if (!(outcome instanceof Outcome.Rejected<R> rejected)) return false;
+        if (Partition.isMisrouted(rejected.rejection())) {
+            count.doubt(used);
+            return true;
+        }
+        return rejected.rejection() instanceof Rejection.NotServing
+                && count.lacks(Partition.of(its, used));
     }
 
     /** An actor system that is terminating starts no more actors. */

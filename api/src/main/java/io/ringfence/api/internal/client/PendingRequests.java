@@ -166,7 +166,12 @@ public final class PendingRequests<T> {
 
     /** The receiver's backlog is full. That is why requests wait, until the next are assigned. */
     public void holdBack() {
-        heldBack = Optional.of("the node that serves the group has not received earlier requests");
+        holdBack("the node that serves the group has not received earlier requests");
+    }
+
+    /** Says why requests wait, until the next are assigned. */
+    public void holdBack(String reason) {
+        heldBack = Optional.of(reason);
     }
 
     /**
@@ -404,7 +409,7 @@ public final class PendingRequests<T> {
         return pending.maybeApplied() ? new Outcome.Unknown<>(reason) : notServing(reason);
     }
 
-    /** Completes all requests, at shutdown. */
+    /** Completes all requests, because no receiver will ever take them. */
     public void giveUp(String reason) {
         moveFreshToWaiting();
         for (TreeMap<Long, PendingRequest<T>> unsent : List.of(waiting, paused)) {

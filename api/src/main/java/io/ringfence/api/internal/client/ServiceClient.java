@@ -35,9 +35,20 @@ public record ServiceClient<C, R>(
             Codec<C, R> codec,
             int commandBytesMax,
             LongSupplier waitingBytesMax) {
-        String actor = "ringfence-client-" + group + suffix;
+        ClientActor.Target target = new ClientActor.Target(group, waitingBytesMax, () -> false);
+        return start(system, target, suffix, codec, commandBytesMax);
+    }
+
+    static <C, R> ServiceClient<C, R> start(
+            ActorSystem<?> system,
+            ClientActor.Target target,
+            String suffix,
+            Codec<C, R> codec,
+            int commandBytesMax) {
+        String name = target.group() + suffix;
         Requester<C, R> requester =
-                ClientActor.start(system, actor, group, codec, commandBytesMax, waitingBytesMax);
+                ClientActor.start(
+                        system, "ringfence-client-" + name, target, codec, commandBytesMax);
         Behavior<GroupMessage<C, R>> behavior =
                 GroupBehavior.create(
                         requester,
@@ -46,8 +57,8 @@ public record ServiceClient<C, R>(
                                         ServingWatcher.create(requester, subscriber)));
         return new ServiceClient<>(
                 requester,
-                system.systemActorOf(behavior, "ringfence-group-" + group + suffix, Props.empty()),
-                waitingBytesMax);
+                system.systemActorOf(behavior, "ringfence-group-" + name, Props.empty()),
+                target.waitingBytesMax());
     }
 
     @Override

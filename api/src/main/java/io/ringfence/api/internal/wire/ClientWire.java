@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientSerializer;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.identity.GroupIdentity;
 import java.util.List;
 
 /** A message between a service and a node, which {@link ClientSerializer} serializes. */
@@ -29,9 +30,20 @@ public sealed interface ClientWire {
      * @param acceptsBatches false for an older version
      * @param leads whether the leader is on that node, so that requests need no forwarding. Missing
      *     in older versions
+     * @param claims the identity of the node's replica; for a partition, that of the placement
+     *     table comes first. Empty in older versions
      */
-    record Connected(ActorRef<ToNode> gateway, boolean acceptsBatches, boolean leads)
-            implements ToService {}
+    record Connected(
+            ActorRef<ToNode> gateway, boolean acceptsBatches, boolean leads, List<Claim> claims)
+            implements ToService {
+        /** Without claims. */
+        public Connected(ActorRef<ToNode> gateway, boolean acceptsBatches, boolean leads) {
+            this(gateway, acceptsBatches, leads, List.of());
+        }
+    }
+
+    /** Which of the groups of that name a node belongs to. */
+    record Claim(String group, GroupIdentity identity) {}
 
     /**
      * Another node reports that the process at this address has exited. The report may be wrong.

@@ -23,6 +23,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.identity.GroupIdentity;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
@@ -84,6 +85,11 @@ class ClientSerializerTest {
         samples.add(new ClientWire.Connect(service.getRef(), true));
         samples.add(new ClientWire.ProcessEnded("akka://test@127.0.0.1:25520"));
         samples.add(new ClientWire.Connected(gateway.getRef(), true, true));
+        List<ClientWire.Claim> claims =
+                List.of(
+                        new ClientWire.Claim("g", new GroupIdentity(7, "r1-a+b")),
+                        new ClientWire.Claim("g-0", GroupIdentity.NONE));
+        samples.add(new ClientWire.Connected(gateway.getRef(), true, false, claims));
         List<ClientWire.Request> requests =
                 Stream.of(
                                 new Operation.Command(X),

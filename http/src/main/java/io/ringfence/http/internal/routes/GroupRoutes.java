@@ -69,7 +69,8 @@ public final class GroupRoutes {
 
     /** Keys, leases and timestamps. */
     public static void addSuite(
-            Config config, OperatedGroup<SuiteCommand, SuiteReply> group, Routes routes) {
+            Config config, OperatedGroup<SuiteCommand, SuiteReply> group, Routes all) {
+        Routes routes = all.wrapping(route -> new SameGroup(all.group(), group, route));
         HttpSettings settings = HttpSettings.of(config);
         int commandBytesMax = Math.toIntExact(config.getBytes("ringfence.leader.command-size"));
         new RegistryRoutes(settings, group).addTo(routes);

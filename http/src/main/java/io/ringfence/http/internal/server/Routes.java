@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,14 +45,35 @@ public final class Routes implements Site {
     }
 
     private final String group;
-    private final Map<String, Endpoint> literals = new ConcurrentHashMap<>();
-    private final List<Pattern> patterns = new ArrayList<>();
+    private final Map<String, Endpoint> literals;
+    private final List<Pattern> patterns;
+    private final UnaryOperator<Handler> wrapper;
 
     /**
      * @param group the group name that token rights refer to
      */
     public Routes(String group) {
+        this(group, new ConcurrentHashMap<>(), new ArrayList<>(), UnaryOperator.identity());
+    }
+
+    private Routes(
+            String group,
+            Map<String, Endpoint> literals,
+            List<Pattern> patterns,
+            UnaryOperator<Handler> wrapper) {
         this.group = group;
+        this.literals = literals;
+        this.patterns = patterns;
+        this.wrapper = wrapper;
+    }
+
+    public String group() {
+        return group;
+    }
+
+    /** A view of this table that wraps each handler that is added through it. */
+    public Routes wrapping(UnaryOperator<Handler> around) {
+        return new Routes(group, literals, patterns, around);
     }
 
     /**
@@ -66,7 +88,9 @@ public final class Routes implements Site {
      * @param label the route label in metrics
      */
     public Routes on(String method, String path, String label, Route route) {
-        place(path, label.replace(REST, NAME)).methods().put(method, route);
+        place(path, label.replace(REST, NAME))
+                .methods()
+                .put(method, new Route(route.access(), wrapper.apply(route.handler())));
         return this;
     }
 

@@ -4,6 +4,7 @@ import io.ringfence.ClockStatus;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.VersionStatus;
+import io.ringfence.internal.context.ReplicaIdentity.Stranger;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
@@ -71,6 +72,26 @@ record GroupHealth(State state, String summary, List<String> missing) {
         if (serving instanceof ServingState.NotServing s) return notServing(s, List.of());
         String waits = "The group serves. The replica on this node is not a member yet";
         return new GroupHealth(State.DEGRADED, waits, List.of());
+    }
+
+    /** Names the nodes of other groups of this name, which often are why it does not serve. */
+    GroupHealth with(List<Stranger> strangers) {
+        List<String> present = sentences(strangers, true);
+        if (present.isEmpty()) return warning(sentences(strangers, false));
+        return new GroupHealth(
+                        state == State.HEALTHY ? State.DEGRADED : state,
+                        summary.replace("Healthy:", "Degraded:")
+                                + ". "
+                                + String.join(". ", present),
+                        missing)
+                .warning(sentences(strangers, false));
+    }
+
+    static List<String> sentences(List<Stranger> strangers, boolean present) {
+        return strangers.stream()
+                .filter(each -> each.present() == present)
+                .map(Stranger::sentence)
+                .toList();
     }
 
     private static GroupHealth of(Members members, Set<ReplicaId> sound, ServingState serving) {

@@ -7,6 +7,7 @@ import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.http.internal.status.GroupHealth.State;
+import io.ringfence.internal.context.ReplicaIdentity.Stranger;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.outbox.OutboxStatus;
@@ -27,13 +28,15 @@ import java.util.stream.Stream;
  *
  * @param table the replicas of the placement table
  * @param serving this node's view of the table's leader
+ * @param strangers the nodes of other groups of this name
  */
 public record PartitionsStatus(
         String group,
         PartitionsView view,
         List<PartitionStatus> partitions,
         List<ReplicaStatus> table,
-        ServingState serving) {
+        ServingState serving,
+        List<Stranger> strangers) {
 
     /** Asks all replicas. Fails while the node has no actor system. */
     public static CompletionStage<PartitionsStatus> of(HostedPartitions<?, ?> hosted) {
@@ -57,15 +60,18 @@ public record PartitionsStatus(
                                         node.view(),
                                         all,
                                         own,
-                                        table.serving()));
+                                        table.serving(),
+                                        StatusRoutes.strangers(table)));
     }
 
     public JsonObject health() {
         JsonObject placement = new PartitionsJson(group, view).health();
-        List<String> problems = view.table().rows().isEmpty() ? List.of() : problems();
+        List<String> problems = new ArrayList<>(GroupHealth.sentences(strangers, true));
+        if (!view.table().rows().isEmpty()) problems.addAll(problems());
         List<String> sentences = new ArrayList<>(problems);
         sentences.add(0, placement.get("summary").toString());
         List<String> warnings = GroupHealth.warnings(table);
+        warnings.addAll(GroupHealth.sentences(strangers, false));
         if (!warnings.isEmpty()) sentences.add("Warning: " + String.join("; ", warnings));
         if (!problems.isEmpty()) {
             placement.replace("state", State.HEALTHY.text(), State.DEGRADED.text());

@@ -11,6 +11,7 @@ import io.ringfence.SnapshotFailure;
 import io.ringfence.http.ServingLog;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.JsonObject;
+import io.ringfence.internal.context.ReplicaIdentity.Stranger;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
@@ -29,8 +30,14 @@ public final class StatusJson {
      * @param serving the responding node's view of the leader
      */
     public static Map<String, Object> of(List<ReplicaStatus> replicas, ServingState serving) {
+        return of(replicas, serving, List.of());
+    }
+
+    /** Also names the nodes of other groups of this name. */
+    static Map<String, Object> of(
+            List<ReplicaStatus> replicas, ServingState serving, List<Stranger> strangers) {
         return JsonObject.with("group", replicas.stream().map(ReplicaStatus::group).findFirst())
-                .and("health", of(GroupHealth.of(replicas, serving)))
+                .and("health", of(GroupHealth.of(replicas, serving).with(strangers)))
                 .and("members", GroupHealth.members(replicas).map(MembersJson::of))
                 .and("rules", ReleaseJson.of(replicas, replicas))
                 .and("clock", GroupHealth.clock(replicas).map(StatusJson::of))

@@ -11,6 +11,7 @@ import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Routes;
+import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
@@ -73,10 +74,18 @@ public record StatusRoutes(
         GroupHandle<?, ?> handle = group.handle();
         CompletionStage<Map<String, Object>> body =
                 partitions.isEmpty()
-                        ? handle.cluster().thenApply(all -> StatusJson.of(all, group.serving()))
+                        ? handle.cluster()
+                                .thenApply(
+                                        all ->
+                                                StatusJson.of(
+                                                        all, group.serving(), strangers(handle)))
                         : PartitionsStatus.of(partitions.get())
                                 .thenApply(PartitionsStatus::cluster);
         return withTimeout(body.thenApply(json -> Json.response(200, json)));
+    }
+
+    static List<ReplicaIdentity.Stranger> strangers(GroupHandle<?, ?> handle) {
+        return ReplicaIdentity.of(handle).verdict().named();
     }
 
     /** Responds with 503 if the status fails, or takes long. */

@@ -115,7 +115,8 @@ class PartitionsStatusTest {
                                 partition(1, after("r3", 20, 4)),
                                 partition(2, Replicas.unknown("r4"))),
                         List.of(after("r4", 30, 0)),
-                        new ServingState.Serving(Term.of(5)));
+                        new ServingState.Serving(Term.of(5)),
+                        List.of());
 
         JsonNode json = new ObjectMapper().valueToTree(status.summary());
 

@@ -1,4 +1,4 @@
-package io.ringfence.internal.partition;
+package io.ringfence.internal.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.ringfence.internal.partition;
+package io.ringfence.internal.message;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -34,7 +34,7 @@ import java.util.function.Function;
  * parts as it needs, each with the byte 0, the id, and the size of the whole before its bytes. Akka
  * keeps their order, and a response that has lost a part never reaches its size.
  */
-final class JsonExchange {
+public final class JsonExchange {
     /** Fits into the smallest frame with which a node starts. */
     private static final int PART_BYTES = 32 * 1024;
 
@@ -53,7 +53,7 @@ final class JsonExchange {
     /**
      * @param server must neither block nor fail
      */
-    JsonExchange(
+    public JsonExchange(
             ActorSystem<?> system,
             String name,
             Function<JsonNode, CompletionStage<JsonNode>> server) {
@@ -68,7 +68,7 @@ final class JsonExchange {
     }
 
     /** Fails with a {@code TimeoutException} if the node at that address does not respond. */
-    CompletionStage<JsonNode> send(String address, JsonNode request, Duration within) {
+    public CompletionStage<JsonNode> send(String address, JsonNode request, Duration within) {
         // Random, so that a response to an earlier process at this address matches nothing.
         long id = ThreadLocalRandom.current().nextLong();
         ObjectNode envelope =

@@ -1,0 +1,183 @@
+package io.ringfence.internal.context;
+
+import akka.actor.Address;
+import akka.cluster.Member;
+import akka.cluster.UniqueAddress;
+import io.ringfence.GroupHandle;
+import io.ringfence.api.internal.wire.ClientWire;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.identity.GroupIdentity;
+import io.ringfence.protocol.replica.ReplicaIdentities;
+import io.ringfence.protocol.replica.ReplicaState;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Which of the groups of its name the replica on this node belongs to, and which nodes belong to
+ * others (ADR 0077). Thread-safe.
+ */
+public final class ReplicaIdentity {
+    /** Implemented by the handles of groups. */
+    public interface Holder {
+        ReplicaIdentity identity();
+    }
+
+    /**
+     * What the comparison with the other nodes has shown.
+     *
+     * @param compared whether each node has responded since the replica was read, or is unreachable
+     * @param strangers the members that belong to another group, also after they have left
+     * @param present the strangers that have not left
+     * @param starting the members that have the replica id of another member, and cannot act yet
+     * @param superseded why the replica must stop, if a later group has replaced its own
+     * @param named the strangers, for the status
+     */
+    public record Verdict(
+            boolean compared,
+            Set<UniqueAddress> strangers,
+            Set<UniqueAddress> present,
+            Set<UniqueAddress> starting,
+            Optional<String> superseded,
+            List<Stranger> named) {
+        static final Verdict ALONE =
+                new Verdict(true, Set.of(), Set.of(), Set.of(), Optional.empty(), List.of());
+        static final Verdict OPEN =
+                new Verdict(false, Set.of(), Set.of(), Set.of(), Optional.empty(), List.of());
+
+        /** Whether the replica may respond to leaders, and its node to services. */
+        public boolean permits() {
+            return compared && superseded.isEmpty();
+        }
+
+        public boolean isStranger(Member member) {
+            return strangers.contains(member.uniqueAddress());
+        }
+
+        public boolean isStarting(Member member) {
+            return starting.contains(member.uniqueAddress());
+        }
+    }
+
+    /**
+     * A node of another group, for the status.
+     *
+     * @param present false if the node has left the cluster
+     */
+    public record Stranger(String sentence, boolean present) {}
+
+    /** The placement table of a partition. */
+    public record Table(String group, ReplicaIdentity identity) {}
+
+    /**
+     * The kind of the replica's group.
+     *
+     * @param table present for a partition
+     */
+    public record Role(boolean isTable, Optional<Table> table) {
+        public static final Role PLAIN = new Role(false, Optional.empty());
+        public static final Role TABLE = new Role(true, Optional.empty());
+
+        public static Role partitionOf(GroupContext table) {
+            return new Role(false, Optional.of(new Table(table.group(), table.identity())));
+        }
+    }
+
+    private volatile Optional<GroupIdentity> own = Optional.of(GroupIdentity.NONE);
+    private volatile Verdict verdict = Verdict.ALONE;
+    private volatile Role role = Role.PLAIN;
+    private volatile Consumer<GroupIdentity> onChange = any -> {};
+    private volatile Runnable onVerdict = () -> {};
+    private volatile boolean read;
+
+    /** A handle that the application has wrapped has no identity. */
+    public static ReplicaIdentity of(GroupHandle<?, ?> handle) {
+        return handle instanceof Holder own ? own.identity() : new ReplicaIdentity();
+    }
+
+    /** Holds the replica back until it has been read and compared. Call it before its start. */
+    public void await(Role as, Consumer<GroupIdentity> listener) {
+        own = Optional.empty();
+        verdict = Verdict.OPEN;
+        role = as;
+        onChange = listener;
+    }
+
+    /** Empty until the replica has read its journal. */
+    public Optional<GroupIdentity> own() {
+        return own;
+    }
+
+    public Optional<Table> table() {
+        return role.table();
+    }
+
+    public boolean isTable() {
+        return role.isTable();
+    }
+
+    /**
+     * Called after each step of the replica. A replica keeps what it knew of its group while it is
+     * rebuilt, and when it votes for the bootstrap.
+     */
+    void read(ReplicaState state) {
+        if (read && state.founding().isEmpty()) return;
+        GroupIdentity now = ReplicaIdentities.ALL.of(state);
+        if (read && !isNews(own.orElseThrow(), now)) return;
+        synchronized (this) {
+            set(now);
+            read = true;
+        }
+    }
+
+    private static boolean isNews(GroupIdentity before, GroupIdentity now) {
+        if (now.isFinal()) return !now.equals(before);
+        return !before.isFinal() && now.generation() > before.generation();
+    }
+
+    /** A replica that cannot read its journal belongs to no group, until it can. */
+    public synchronized void unreadable() {
+        if (own.isEmpty()) set(GroupIdentity.NONE);
+    }
+
+    private void set(GroupIdentity now) {
+        own = Optional.of(now);
+        onChange.accept(now);
+    }
+
+    /** Whether the leader at that address, which serves in that epoch, is of another group. */
+    public boolean isForeign(Address leader, Term epoch) {
+        if (!own.orElse(GroupIdentity.NONE).mayBeLedIn(epoch)) return true;
+        for (UniqueAddress stranger : verdict.present()) {
+            if (stranger.address().equals(leader)) return true;
+        }
+        return false;
+    }
+
+    /** What this node says of itself to services; empty while it must not serve them. */
+    public Optional<List<ClientWire.Claim>> claims(String group) {
+        if (!verdict.permits()) return Optional.empty();
+        ClientWire.Claim claim = new ClientWire.Claim(group, own.orElseThrow());
+        Optional<ClientWire.Claim> ofTable =
+                table().map(t -> new ClientWire.Claim(t.group(), t.identity().own().orElseThrow()))
+                        .filter(each -> each.identity().isFinal());
+        return Optional.of(ofTable.map(first -> List.of(first, claim)).orElse(List.of(claim)));
+    }
+
+    public Verdict verdict() {
+        return verdict;
+    }
+
+    public void verdict(Verdict now) {
+        if (now.equals(verdict)) return;
+        verdict = now;
+        onVerdict.run();
+    }
+
+    /** Replaces the listener, and calls it at once. It must not block. */
+    public void onVerdict(Runnable listener) {
+        onVerdict = listener;
+        listener.run();
+    }
+}

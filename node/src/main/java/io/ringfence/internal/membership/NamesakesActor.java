@@ -1,0 +1,392 @@
+package io.ringfence.internal.membership;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.UniqueAddress;
+import akka.cluster.typed.Cluster;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.RingfenceConfig;
+import io.ringfence.api.internal.client.Actors;
+import io.ringfence.api.internal.client.KnownGroups;
+import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.ReplicaIdentity;
+import io.ringfence.internal.message.JsonExchange;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.identity.GroupIdentity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Exchanges the identities of this node's replicas with all other nodes, and gives each replica its
+ * verdict (ADR 0077). A node asks the others when it meets them, and when one of its own identities
+ * has changed. The request names the sender's revision, so the other node asks back if it has
+ * missed that. Nothing is sent in a steady cluster.
+ */
+public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Command> {
+    /** A replica that has just started waits this long for a node that is paused. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private static final int DOUBLINGS_MAX = 4;
+
+    /** How long the status names a stranger that has left, which may be restarting in a loop. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(10);
+
+    public sealed interface Command {}
+
+    private record Started(String group, ReplicaIdentity identity) implements Command {}
+
+    /** The replica of a partition has stopped. */
+    public record Stopped(String group) implements Command {}
+
+    private record Read(String group) implements Command {}
+
+    private record MembershipChanged() implements Command {}
+
+    private record Members(CurrentClusterState state) implements Command {}
+
+    private record Asked(JsonNode request, CompletableFuture<JsonNode> response)
+            implements Command {}
+
+    /** The response to a request that was sent at that revision of this node. */
+    private record Responded(UniqueAddress member, long revision, Optional<JsonNode> response)
+            implements Command {}
+
+    private record Forget(UniqueAddress member) implements Command {}
+
+    /** The exchange with one member. */
+    private static final class Link {
+        Optional<Map<String, GroupIdentity>> groups = Optional.empty();
+
+        /** The revision of this node at the last request that got a response. */
+        long sent = -1;
+
+        /** The member's revision in {@link #groups}, and the newest one that it has named. */
+        long received = -1;
+
+        long announced;
+        int timeouts;
+        boolean asking;
+    }
+
+    private final TimerScheduler<Command> timers;
+    private final ReplicaId here;
+    private final Cluster cluster;
+    private final ActorRef<CurrentClusterState> memberAdapter;
+    private final JsonExchange exchange;
+    private final Map<String, ReplicaIdentity> own = new TreeMap<>();
+
+    /** The revision at which each replica was first read. */
+    private final Map<String, Long> readAt = new HashMap<>();
+
+    private final Map<UniqueAddress, Link> links = new HashMap<>();
+    private final Map<UniqueAddress, Namesakes.Peer> departed = new HashMap<>();
+    private Map<UniqueAddress, Member> members = Map.of();
+    private Set<Member> unreachable = Set.of();
+    private boolean joined;
+    private long revision;
+
+    public static ActorRef<Command> start(ActorSystem<?> system, ReplicaId here, Props props) {
+        Behavior<Command> behavior =
+                Actors.withTimers((context, timers) -> new NamesakesActor(context, timers, here));
+        return system.systemActorOf(
+                Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
+                "ringfence.namesakes",
+                props);
+    }
+
+    /** Holds back a replica that is about to start, until it has been compared. */
+    public static void add(
+            ActorSystem<?> system,
+            ActorRef<Command> actor,
+            GroupContext shared,
+            ReplicaIdentity.Role role) {
+        String group = shared.group();
+        ReplicaIdentity identity = shared.identity();
+        KnownGroups known = KnownGroups.of(system);
+        if (role.table().isEmpty()) known.awaitOwn(group);
+        identity.await(
+                role,
+                now -> {
+                    // A node's clients outlive a partition's replica, so they need a final
+                    // identity.
+                    if (role.table().isEmpty() || now.isFinal()) known.own(group, now);
+                    actor.tell(new Read(group));
+                });
+        actor.tell(new Started(group, identity));
+    }
+
+    private NamesakesActor(
+            ActorContext<Command> context, TimerScheduler<Command> timers, ReplicaId here) {
+        super(context);
+        context.setLoggerName(NamesakesActor.class);
+        this.timers = timers;
+        this.here = here;
+        this.cluster = Cluster.get(context.getSystem());
+        this.memberAdapter = context.messageAdapter(CurrentClusterState.class, Members::new);
+        ActorRef<Command> self = context.getSelf();
+        this.exchange =
+                new JsonExchange(
+                        context.getSystem(),
+                        "ringfence.identities",
+                        request -> {
+                            CompletableFuture<JsonNode> response = new CompletableFuture<>();
+                            self.tell(new Asked(request, response));
+                            return response;
+                        });
+        GroupNodes.subscribeToChanges(context, new MembershipChanged());
+        onMembershipChanged();
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Started.class, this::onStarted)
+                .onMessage(Stopped.class, this::onStopped)
+                .onMessage(Read.class, this::onRead)
+                .onMessage(MembershipChanged.class, m -> onMembershipChanged())
+                .onMessage(Members.class, this::onMembers)
+                .onMessage(Asked.class, this::onAsked)
+                .onMessage(Responded.class, this::onResponded)
+                .onMessage(Forget.class, this::onForget)
+                .build();
+    }
+
+    private Behavior<Command> onStarted(Started m) {
+        own.put(m.group(), m.identity());
+        return this;
+    }
+
+    private Behavior<Command> onStopped(Stopped m) {
+        own.remove(m.group());
+        readAt.remove(m.group());
+        revision++;
+        return compare();
+    }
+
+    private Behavior<Command> onRead(Read m) {
+        if (!own.containsKey(m.group()) || own.get(m.group()).own().isEmpty()) return this;
+        readAt.putIfAbsent(m.group(), revision + 1);
+        revision++;
+        return compare();
+    }
+
+    private Behavior<Command> onMembershipChanged() {
+        GroupNodes.requestClusterState(getContext().getSystem(), memberAdapter);
+        return this;
+    }
+
+    private Behavior<Command> onMembers(Members m) {
+        Map<UniqueAddress, Member> now = new HashMap<>();
+        for (Member member : m.state().getMembers()) {
+            boolean down = member.status().equals(MemberStatus.down());
+            if (!down && member.hasRole(Rosters.IDENTIFIES))
+                now.put(member.uniqueAddress(), member);
+        }
+        joined |= isMember(m.state());
+        now.remove(cluster.selfMember().uniqueAddress());
+        Namesakes before = namesakes();
+        for (Namesakes.Peer peer : before.peers()) {
+            if (peer.present() && !now.containsKey(peer.member()) && before.isStranger(peer)) {
+                remember(peer);
+            }
+        }
+        members = now;
+        unreachable = m.state().getUnreachable();
+        links.keySet().retainAll(now.keySet());
+        now.keySet().forEach(member -> links.computeIfAbsent(member, any -> new Link()));
+        return compare();
+    }
+
+    private boolean isMember(CurrentClusterState state) {
+        for (Member member : state.getMembers()) {
+            if (member.uniqueAddress().equals(cluster.selfMember().uniqueAddress())) return true;
+        }
+        return false;
+    }
+
+    private void remember(Namesakes.Peer left) {
+        departed.put(
+                left.member(),
+                new Namesakes.Peer(left.member(), left.replica(), left.groups(), false));
+        timers.startSingleTimer(new Forget(left.member()), REMEMBERED);
+    }
+
+    private Behavior<Command> onForget(Forget m) {
+        departed.remove(m.member());
+        return compare();
+    }
+
+    /** A member that this node does not know yet is asked as soon as it does. */
+    private Behavior<Command> onAsked(Asked m) {
+        ObjectNode response = envelope();
+        ObjectNode groups = response.putObject("groups");
+        for (String group : readAt.keySet()) {
+            groups.put(group, own.get(group).own().orElseThrow().toString());
+        }
+        m.response().complete(response);
+        links.forEach(
+                (member, link) -> {
+                    if (member.longUid() != m.request().path("member").asLong()) return;
+                    link.announced =
+                            Math.max(link.announced, m.request().path("revision").asLong());
+                    // The request that has no response yet may have come before that node's start.
+                    if (link.groups.isEmpty() || link.timeouts > 0) link.asking = false;
+                });
+        ask();
+        return this;
+    }
+
+    private ObjectNode envelope() {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("member", cluster.selfMember().uniqueAddress().longUid())
+                .put("revision", revision);
+    }
+
+    private Behavior<Command> onResponded(Responded m) {
+        Link link = links.get(m.member());
+        if (link == null) return this;
+        link.asking = false;
+        if (m.response().isEmpty()) {
+            if (link.sent < m.revision() || link.received < link.announced) link.timeouts++;
+            return compare();
+        }
+        JsonNode response = m.response().get();
+        link.timeouts = 0;
+        link.sent = Math.max(link.sent, m.revision());
+        if (response.path("member").asLong() != m.member().longUid()) {
+            // The member's process has exited, and the next one is about to join.
+            link.announced = link.received;
+        } else if (response.path("revision").asLong() >= link.received) {
+            link.received = response.path("revision").asLong();
+            link.groups = Optional.of(groups(response));
+            forgetPredecessors(m.member(), link.groups.get().keySet());
+        }
+        return compare();
+    }
+
+    private static Map<String, GroupIdentity> groups(JsonNode response) {
+        return response.path("groups").properties().stream()
+                .collect(
+                        Collectors.toMap(
+                                Map.Entry::getKey,
+                                each -> GroupIdentity.parse(each.getValue().asText())));
+    }
+
+    /** What a restarted node says replaces what it said before. */
+    private void forgetPredecessors(UniqueAddress member, Set<String> groups) {
+        if (groups.isEmpty()) return;
+        departed.keySet().removeIf(earlier -> earlier.address().equals(member.address()));
+    }
+
+    private void ask() {
+        links.forEach(
+                (member, link) -> {
+                    boolean due = link.sent < revision || link.received < link.announced;
+                    if (!due || link.asking || unreachable.contains(members.get(member))) return;
+                    link.asking = true;
+                    long at = revision;
+                    Duration within =
+                            TIMEOUT.multipliedBy(1L << Math.min(link.timeouts, DOUBLINGS_MAX));
+                    getContext()
+                            .pipeToSelf(
+                                    exchange.send(member.address().toString(), envelope(), within),
+                                    (json, failure) ->
+                                            new Responded(member, at, Optional.ofNullable(json)));
+                });
+    }
+
+    private Behavior<Command> compare() {
+        ask();
+        Namesakes namesakes = namesakes();
+        own.forEach(
+                (group, identity) -> {
+                    ReplicaIdentity.Verdict before = identity.verdict();
+                    boolean compared = before.compared() || isCompared(group);
+                    ReplicaIdentity.Verdict now =
+                            namesakes.verdict(group, compared, starting(group));
+                    if (identity.table().isEmpty()) logNew(before.named(), now.named());
+                    identity.verdict(now);
+                });
+        return this;
+    }
+
+    private void logNew(List<ReplicaIdentity.Stranger> before, List<ReplicaIdentity.Stranger> now) {
+        for (ReplicaIdentity.Stranger each : now) {
+            if (each.present() && !before.contains(each)) {
+                getContext().getLog().warn("two groups have one name: {}", each.sentence());
+            }
+        }
+    }
+
+    /**
+     * Only a response to a request that followed the reading counts. Of two nodes that start
+     * together, at least one then knows the other's identity before it acts.
+     */
+    private boolean isCompared(String group) {
+        if (!joined || !readAt.containsKey(group)) return false;
+        ReachabilityState reachability = ReachabilityState.of(getContext().getSystem());
+        return members.values().stream()
+                .filter(member -> !unreachable.contains(member))
+                .filter(member -> !reachability.isGone(member.address().toString()))
+                .map(member -> links.get(member.uniqueAddress()))
+                .allMatch(link -> link.sent >= readAt.get(group) || link.timeouts > 0);
+    }
+
+    private Set<UniqueAddress> starting(String group) {
+        Set<UniqueAddress> starting = new HashSet<>();
+        links.forEach(
+                (member, link) -> {
+                    boolean unread = link.groups.filter(all -> !all.containsKey(group)).isPresent();
+                    if (unread && hasTwin(member)) starting.add(member);
+                });
+        return starting;
+    }
+
+    private boolean hasTwin(UniqueAddress member) {
+        ReplicaId replica = replicaAt(member);
+        return replica.equals(here)
+                || members.keySet().stream()
+                        .anyMatch(
+                                other -> !other.equals(member) && replicaAt(other).equals(replica));
+    }
+
+    private ReplicaId replicaAt(UniqueAddress member) {
+        return RingfenceConfig.replicaOf(members.get(member).getRoles()).orElseThrow();
+    }
+
+    private Namesakes namesakes() {
+        List<Namesakes.Peer> peers = new ArrayList<>(departed.values());
+        links.forEach(
+                (member, link) ->
+                        link.groups.ifPresent(
+                                groups ->
+                                        peers.add(
+                                                new Namesakes.Peer(
+                                                        member, replicaAt(member), groups, true))));
+        return new Namesakes(here, own, peers);
+    }
+}
