@@ -186,10 +186,15 @@ public final class ReleaseTypes {
     }
 
     private Optional<String> whyNotAdded(String field) {
-        if (initial.containsKey(field) && initial.get(field).value().varies()) {
-            return Optional.of(
-                    "has an initial value that is not constant, so older data would be read"
-                            + " differently each time: use a constant, or none");
+        if (initial.containsKey(field)) {
+            return initial.get(field)
+                    .whyNotConstant()
+                    .map(
+                            why ->
+                                    "has an initial value that is not known to be constant (it "
+                                            + why
+                                            + "), so older data could be read differently each"
+                                            + " time: use a constant, or none");
         }
         return Optional.ofNullable(walk.kotlinFields().get(field))
                 .flatMap(KotlinField::whyNotAdded);

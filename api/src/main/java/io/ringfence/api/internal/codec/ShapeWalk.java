@@ -18,11 +18,13 @@ import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import io.ringfence.api.internal.values.ConstantDefault;
 import io.ringfence.api.internal.values.KotlinClass;
 import io.ringfence.protocol.types.Absence;
 import io.ringfence.protocol.types.TypeGraph;
 import io.ringfence.protocol.types.TypeGraph.Form;
 import java.lang.reflect.Array;
+import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,7 +60,7 @@ final class ShapeWalk {
     }
 
     /** Roles with different mappers may write one class differently. A kind may be a choice too. */
-    private record Known(JsonMapper mapper, JavaType type, Form form) {}
+    private record Known(JsonMapper mapper, JavaType type, Form form, boolean hidesKotlin) {}
 
     /**
      * The value of a field that is null and left out, which a reader of Kotlin may still reject.
@@ -74,7 +76,16 @@ final class ShapeWalk {
             boolean ofKotlin) {}
 
     /** A field of a Java class that has an initial value. */
-    record Initial(InitialValues.Slot slot, AbsentValues.Absent value) {}
+    record Initial(InitialValues.Slot slot, AbsentValues.Absent value) {
+        /** Only trials show what the code of a constructor or of a builder substitutes. */
+        Optional<String> whyNotConstant() {
+            Optional<String> why =
+                    slot.getter().getMember() instanceof Field field
+                            ? ConstantDefault.whyNotConstant(field)
+                            : Optional.empty();
+            return why.or(() -> Optional.of("differs between calls").filter(any -> value.varies()));
+        }
+    }
 
     private final SortedMap<String, TypeGraph.Type> types = new TreeMap<>();
     private final Map<String, Parts> parts = new HashMap<>();
@@ -392,12 +403,17 @@ final class ShapeWalk {
 
     /** Null unless the type has been described in that form. */
     private String known(JavaType type, Form form) {
-        return names.get(new Known(mapper, type, form));
+        return names.get(keyOf(type, form));
+    }
+
+    /** A class that is also used outside a builder keeps the shapes of its Kotlin classes there. */
+    private Known keyOf(JavaType type, Form form) {
+        return new Known(mapper, type, form, builders > 0 && seesKotlin(type));
     }
 
     private String newName(JavaType type, Form form) {
         String name = unique(prefix + type.getRawClass().getSimpleName());
-        names.put(new Known(mapper, type, form), name);
+        names.put(keyOf(type, form), name);
         return name;
     }
 

@@ -242,7 +242,20 @@ class InitialValuesTest {
         assertThat(of(Drawn.class).types().refusals(after(Bare.class)))
                 .singleElement()
                 .asString()
-                .startsWith("the new field Drawn.coupon has an initial value that is not constant");
+                .startsWith("the new field Drawn.coupon has an initial value that is not known");
+    }
+
+    static final class Dated {
+        String id;
+        long day = System.currentTimeMillis() / 86_400_000;
+    }
+
+    @Test
+    void aCoarseClockIsNoConstant() {
+        assertThat(of(Dated.class).types().refusals(after(Bare.class)))
+                .singleElement()
+                .asString()
+                .contains("Dated.day", "currentTimeMillis");
     }
 
     record Renamed(String id, String voucher) {}
