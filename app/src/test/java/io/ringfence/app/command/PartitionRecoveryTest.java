@@ -211,6 +211,7 @@ class PartitionRecoveryTest {
                 });
         assertOnline(Exit.REJECTED, "backup", root.resolve("refused").toString());
         assertThat(terminal.err()).contains("ringfence outbox accept --all");
+        assertThat(root.resolve("refused")).isEmptyDirectory();
         // The manual lists the partitions, and then accepts the gap.
         runDocumented(Exit.OK);
         runDocumented(Exit.OK);

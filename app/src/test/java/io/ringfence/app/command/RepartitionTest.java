@@ -29,6 +29,11 @@ import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -135,6 +140,10 @@ class RepartitionTest {
                         "outbox orders of shop-",
                         "the table is locked",
                         "takes commands again");
+        freezeLikeAKilledBackup();
+        assertThat(online(Exit.REJECTED, "backup", "--freeze", "--drain-timeout", "0s", path("b")))
+                .contains("was frozen before this command", "ringfence unfreeze");
+        online(Exit.OK, "unfreeze");
         failing = false;
 
         done(host.entities(Order.class).submit(new Order.Place("bad", "tea", -1), TIMEOUT));
@@ -195,6 +204,13 @@ class RepartitionTest {
                     .toCompletableFuture()
                     .join();
         }
+    }
+
+    private void freezeLikeAKilledBackup() throws IOException, InterruptedException {
+        URI route = URI.create(http.urlAt("127.0.0.1") + "/v1/partitions/freeze");
+        HttpRequest post = HttpRequest.newBuilder(route).POST(BodyPublishers.noBody()).build();
+        var response = HttpClient.newHttpClient().send(post, BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     /** Does not wait for the messages and events of the orders. Returns their entries. */

@@ -94,10 +94,8 @@ public final class BackupCommand extends ClientCommand {
 
     /** Only such a group has the route, which the token need not be allowed to read. */
     boolean hasPartitions() {
-        return client().outcomeOf(client().request("/v1/partitions"))
-                .response()
-                .filter(found -> found.isOk() || found.status() == FORBIDDEN)
-                .isPresent();
+        HttpResponse found = client().sendUnchecked(client().request("/v1/partitions"));
+        return found.isOk() || found.status() == FORBIDDEN;
     }
 
     private long requestSnapshot() throws InterruptedException {

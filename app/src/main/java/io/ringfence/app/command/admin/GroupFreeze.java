@@ -20,6 +20,9 @@ import picocli.CommandLine.Command;
  */
 public final class GroupFreeze implements AutoCloseable {
     private static final String UNFREEZE = "/v1/partitions/unfreeze";
+    private static final String STILL_FROZEN =
+            "The group was frozen before this command, and stays frozen. If no backup depends on"
+                    + " that, run ringfence unfreeze.";
     private static final long POLL_MILLIS = 100;
     private static final int REASONS_MAX = 5;
 
@@ -27,6 +30,9 @@ public final class GroupFreeze implements AutoCloseable {
     private final Duration limit;
     private final Thread onInterrupt = new Thread(this::undo, "unfreeze");
     private boolean undoes;
+
+    /** Whether the group was frozen before, and this command has not saved a backup. */
+    private boolean inherited;
 
     @Command(
             name = "unfreeze",
@@ -58,13 +64,14 @@ public final class GroupFreeze implements AutoCloseable {
         if (!command.hasPartitions()) throw notOfEntities();
         JsonNode group = get("/v1/partitions");
         if (!group.path("entities").asBoolean()) throw notOfEntities();
+        inherited = group.path("partitions").findValuesAsText("frozen").contains("true");
         if (!outboxes.path("unanswered").isEmpty()) {
             throw refusal("not all partitions serve", outboxes);
         }
         requireDrainable(outboxes);
         synchronized (this) {
             // An earlier backup may depend on the freeze.
-            undoes = !group.path("partitions").findValuesAsText("frozen").contains("true");
+            undoes = !inherited;
             post("/v1/partitions/freeze");
         }
         command.console
@@ -145,6 +152,7 @@ public final class GroupFreeze implements AutoCloseable {
         }
         set.writeManifest();
         undoes = false;
+        inherited = false;
     }
 
     private synchronized void undo() {
@@ -165,6 +173,7 @@ public final class GroupFreeze implements AutoCloseable {
     @Override
     public void close() {
         undo();
+        if (inherited) command.console.err().println(STILL_FROZEN);
         if (onInterrupt.getState() == Thread.State.NEW) {
             Runtime.getRuntime().removeShutdownHook(onInterrupt);
         }

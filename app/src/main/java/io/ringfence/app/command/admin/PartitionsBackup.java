@@ -66,15 +66,28 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
         }
     }
 
+    /** A failure leaves the directory empty, so that the same command can be repeated. */
     private int saveOnce() throws IOException, InterruptedException {
         if (freeze.isPresent()) freeze.get().awaitDrained();
         JsonNode marks = command.requestSnapshot("/v1/partitions/snapshot");
-        List<BackupHeader> saved = fetchAll(marks.path("partitions"));
-        BackupSet set =
-                new BackupSet(
-                        directory,
-                        marks.path("group").asText(),
-                        saved.stream().map(each -> each.chunks().digest()).toList());
+        List<Path> files = new ArrayList<>();
+        for (JsonNode mark : marks.path("partitions")) {
+            files.add(BackupSet.file(directory, name(mark)));
+        }
+        try {
+            List<BackupHeader> saved = fetchAll(marks.path("partitions"));
+            List<String> digests = saved.stream().map(each -> each.chunks().digest()).toList();
+            BackupSet set = new BackupSet(directory, marks.path("group").asText(), digests);
+            complete(set);
+            files.clear();
+            return printSummary(set, saved);
+        } finally {
+            for (Path file : files) Files.deleteIfExists(file);
+        }
+    }
+
+    /** Writes the manifest, if a restore of the files would lose and repeat nothing. */
+    private void complete(BackupSet set) throws IOException {
         Optional<String> conflicts = set.conflicts();
         if (conflicts.isPresent()) {
             throw new IOException(
@@ -91,6 +104,9 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
             throw new IOException(
                     "messages were still in flight, or a release or the freeze has changed");
         }
+    }
+
+    private int printSummary(BackupSet set, List<BackupHeader> saved) {
         long bytes = saved.stream().mapToLong(each -> each.chunks().bytes()).sum();
         JsonNode json =
                 Json.object()
@@ -129,12 +145,17 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
         }
     }
 
-    /** Any replica has the snapshot. */
-    private BackupHeader fetch(JsonNode mark) throws IOException, InterruptedException {
+    private static String name(JsonNode mark) throws IOException {
         String name = mark.path("name").asText();
         if (!name.matches("[A-Za-z0-9_-]+")) {
             throw new IOException("the node has named an invalid partition");
         }
+        return name;
+    }
+
+    /** Any replica has the snapshot. */
+    private BackupHeader fetch(JsonNode mark) throws IOException, InterruptedException {
+        String name = name(mark);
         IOException failure =
                 new IOException(
                         "no node with a replica of " + name + " has a server for operators");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringfence.TestPorts;
 import io.ringfence.app.command.ServedCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -134,6 +135,15 @@ class BackupCommandTest extends ServedCommands {
         assertThatIOException()
                 .isThrownBy(() -> backup.callsTo("http://r2.example", "g-1"))
                 .withMessageContaining("does not use TLS");
+    }
+
+    /** A directory is right for a group with partitions, and only a node can tell. */
+    @Test
+    void aNodeThatIsDownIsNamedInsteadOfTheDirectory() {
+        String url = "http://127.0.0.1:" + TestPorts.free();
+        int exit = run("backup", directory.toString(), "--url", url, "--timeout=1s");
+        assertThat(terminal.err()).contains(url).doesNotContain("is a directory");
+        assertThat(exit).isEqualTo(1);
     }
 
     @Test
