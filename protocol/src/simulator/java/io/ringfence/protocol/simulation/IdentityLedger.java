@@ -35,6 +35,8 @@ final class IdentityLedger {
                 now,
                 replaced);
         for (SimNode other : nodes) {
+            // An operator recovers stopped nodes one after the other.
+            if (!n.up || !other.up) continue;
             GroupIdentity theirs = identities.of(other.state);
             Ledger.check(
                     !now.isStrangerTo(theirs),
