@@ -27,6 +27,7 @@ import io.ringfence.internal.runtime.NodeProgram;
 import io.ringfence.internal.runtime.NodeRuntime;
 import io.ringfence.internal.runtime.ShutdownSequence;
 import io.ringfence.internal.runtime.StoredGroups;
+import io.ringfence.internal.runtime.Trial;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
@@ -93,6 +94,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     private final Optional<MeterRegistry> metrics;
     private final ObservationRegistry observations;
     private final Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems;
+    private final Optional<Trial> trial;
     private final Config settings;
     private final NodePlace place;
     private final DataDirectory directory;
@@ -111,20 +113,26 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
      */
     private ReplicaHost(
             ReplicaSetup<C, R> setup,
-            Config settings,
+            Config given,
             Optional<Function<ReplicaHost<C, R>, NodeProgram>> server) {
+        this.trial = Trial.of(setup.directory());
         this.metrics = setup.metrics();
         this.observations = setup.observations();
         this.systems = setup.systems();
-        this.settings = settings;
+        this.settings = trial.map(alone -> alone.over(given)).orElse(given);
         this.first = setup.group();
         setup.all().forEach(group -> all.add(hosted(group, setup.directory())));
         setup.outboxes().forEach(delivery -> all.forEach(delivery::addTo));
         // These throw for an invalid setup, so they precede all that would have to be released.
         this.place = place(systems.isEmpty() && server.isEmpty());
         this.directory = DataDirectory.open(setup.directory(), place.groups(), place.replica());
-        this.database = new NodeDatabase(directory, setup.database(), settings);
-        this.stored = new StoredGroups(setup.all(), directory.path(), settings);
+        this.database =
+                new NodeDatabase(directory, setup.database().filter(any -> !isTrial()), settings);
+        this.stored =
+                new StoredGroups(
+                        setup.all().stream().<Group<?, ?, ?>>map(this::asHosted).toList(),
+                        directory.path(),
+                        settings);
         this.runner =
                 server.isPresent()
                         ? Thread.currentThread()
@@ -132,7 +140,8 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         boolean hook = server.isPresent() || settings.getBoolean("ringfence.shutdown-hook");
         this.shutdown =
                 hook ? ShutdownSequence.withHook(runner) : ShutdownSequence.withoutHook(runner);
-        this.program = server.map(of -> of.apply(this)).orElseGet(Program::new);
+        NodeProgram own = server.map(of -> of.apply(this)).orElseGet(Program::new);
+        this.program = trial.map(alone -> alone.isolate(own)).orElse(own);
         this.runtime =
                 new NodeRuntime(
                         place, database, shutdown, program, this::startGroups, this::unavailable);
@@ -144,6 +153,10 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
                 : new HostedPartitions<>(group, data, this::isClosing, observations).table();
     }
 
+    private Group<?, ?, ?> asHosted(Group<?, ?, ?> group) {
+        return isTrial() ? group.withVoters(settings.getString("ringfence.replica")) : group;
+    }
+
     /** {@code ownsSeeds} is false if the application or the server decides on the seeds. */
     private NodePlace place(boolean ownsSeeds) {
         Config address = settings.getConfig("akka.remote.artery.canonical");
@@ -153,7 +166,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         ReplicaId replica = ReplicaId.of(settings.getString("ringfence.replica"));
         return new NodePlace(
                 all.stream().map(each -> each.description().name()).toList(),
-                Rosters.of(first, replica, settings),
+                Rosters.of(asHosted(first), replica, settings),
                 replica,
                 own,
                 Rosters.isReader(settings) && ownsSeeds ? NodePlace.othersThan(own, seeds) : seeds);
@@ -211,8 +224,9 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         Config settings = settings(setup);
         RingfenceConfig.check(settings);
         ReplicaId replica = ReplicaId.of(settings.getString("ringfence.replica"));
+        boolean anyId = Rosters.mayJoin(settings) || DataDirectory.isTrial(setup.directory());
         for (Group<?, ?, ?> group : setup.all()) {
-            if (Rosters.mayJoin(settings) || group.voters().contains(replica.name())) continue;
+            if (anyId || group.voters().contains(replica.name())) continue;
             throw new IllegalArgumentException(
                     "replica "
                             + replica
@@ -341,7 +355,20 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
 
     /** Calls {@link HostedGroup#readinessOf} for all groups, as {@code /health/ready} does. */
     public CompletionStage<Readiness> readiness() {
+        if (isTrial()) {
+            return CompletableFuture.completedFuture(
+                    Readiness.not("this node is a trial of a backup"));
+        }
         return HostedGroup.readinessOf(all);
+    }
+
+    /**
+     * Whether the data directory was restored with {@code --trial}. The node is then alone in its
+     * cluster, runs no outbox handler and no leader task, and is never ready. Use this to turn off
+     * any other work of your service.
+     */
+    public boolean isTrial() {
+        return trial.isPresent();
     }
 
     /**
@@ -487,7 +514,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         public ActorSystem<?> create(ActorSystemSetup setup) {
             if (systems.isEmpty()) return NodeProgram.super.create(setup);
             ActorSystem<?> created = systems.get().apply(setup);
-            Optional<String> awaited = systemName();
+            Optional<String> awaited = trial.isPresent() ? Optional.empty() : systemName();
             if (awaited.isEmpty() || created.name().equals(awaited.get())) return created;
             created.terminate();
             throw new IllegalArgumentException(

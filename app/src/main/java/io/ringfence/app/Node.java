@@ -93,10 +93,13 @@ public final class Node {
         public void open(Path directory) throws InterruptedException {
             metrics.disk(directory);
             metrics.counts(expiry);
-            awaitFree(settings.listening().host(), settings.listening().port());
-            awaitFree(listening.host(), listening.port());
+            if (!host.isTrial()) {
+                awaitFree(settings.listening().host(), settings.listening().port());
+                awaitFree(listening.host(), listening.port());
+            }
             Optional<Peers> latest = Optional.of(() -> peers.seedNodes());
             http = Optional.of(OperatorHttp.start(host, listening, config, metrics, latest));
+            if (host.isTrial()) return;
             String url = http.get().urlAt(listening.host());
             LOG.info(
                     "{} at {}, {}, data in {}",
@@ -117,9 +120,11 @@ public final class Node {
             GroupHandle<SuiteCommand, SuiteReply> handle =
                     Ringfence.get(system).init(settings.group(expiry.machine()));
             expiry.keep(system, handle);
-            logAwaitedNodes();
-            bootstrap = Bootstrap.of(system, settings);
-            bootstrap.ifPresent(discovery -> peers = discovery.startDiscovery());
+            if (!host.isTrial()) {
+                logAwaitedNodes();
+                bootstrap = Bootstrap.of(system, settings);
+                bootstrap.ifPresent(discovery -> peers = discovery.startDiscovery());
+            }
             handle.subscribeServing(
                     system.systemActorOf(
                             servingListener(handle), "ringfence-serving", Props.empty()));

@@ -267,11 +267,11 @@ public final class StoppedNode implements AutoCloseable {
                         .isPresent();
     }
 
-    /** All that this node has of the group that the operator named, if that has partitions. */
-    public StoredPartitions stored() {
+    /** All that this node has of a group with partitions. */
+    public StoredPartitions stored(String group) {
         Path directory = hold.directory().path();
         return StoredPartitions.of(
-                new StoredPartitions.Place(id.group(), id.replica(), directory, database),
+                new StoredPartitions.Place(group, id.replica(), directory, database),
                 new RestoredGroups(directory).names());
     }
 

@@ -9,10 +9,13 @@ import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
 import io.ringfence.http.internal.routes.MachineWatches;
 import io.ringfence.http.internal.server.Routes;
+import io.ringfence.internal.runtime.Trial;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP server for the operators of an application's groups. It offers the status page, health
@@ -29,6 +32,8 @@ import java.util.stream.Stream;
  * except that {@code /health/ready} covers all groups.
  */
 public final class OperatorHttp implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OperatorHttp.class);
+
     private final HttpServer server;
 
     private final MachineWatches watches;
@@ -40,7 +45,8 @@ public final class OperatorHttp implements AutoCloseable {
 
     /**
      * Starts the server, and waits until its port is bound. The server keeps running while the host
-     * replaces its actor system.
+     * replaces its actor system. For {@linkplain ReplicaHost#isTrial a trial}, it listens on a free
+     * port of 127.0.0.1, where no client of the real group looks.
      *
      * @param address the local address to listen on. Any client that reaches it can operate the
      *     groups; to prevent that, use {@link #start(ReplicaHost, HttpListening)}
@@ -79,14 +85,22 @@ public final class OperatorHttp implements AutoCloseable {
      */
     public static OperatorHttp start(
             ReplicaHost<?, ?> host,
-            HttpListening listening,
+            HttpListening given,
             Config config,
             NodeMetrics metrics,
             Optional<Peers> peers) {
+        HttpListening listening =
+                host.isTrial()
+                        ? new HttpListening(Trial.HOST, 0, given.token(), given.tls())
+                        : given;
         Map<HostedGroup<?, ?>, Routes> routes = new HashMap<>();
         HttpServer server =
                 HttpServer.ofGroups(config, listening, host.groups(), metrics, peers, routes);
-        String url = advertisedUrl(server, listening, config);
+        String url =
+                host.isTrial()
+                        ? server.urlAt(Trial.HOST)
+                        : advertisedUrl(server, listening, config);
+        if (host.isTrial()) LOG.info("the status page of this trial is at {}/", url);
         host.groups().forEach(group -> group.partitions().ifPresent(all -> all.servedAt(url)));
         return new OperatorHttp(server, new MachineWatches(config, routes));
     }

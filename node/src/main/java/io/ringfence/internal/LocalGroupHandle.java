@@ -30,6 +30,7 @@ import io.ringfence.api.internal.client.SessionRequester;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.inspect.Inspector;
@@ -325,6 +326,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaIdentity
 
     @Override
     public Registration whileLeading(String name, LeaderTask task) {
+        if (HostSetup.isTrial(system)) return () -> {};
         return LeaderTaskRunner.start(
                 shared.group() + "-" + name,
                 task,
@@ -334,6 +336,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaIdentity
 
     @Override
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
+        if (HostSetup.isTrial(system)) return () -> {};
         return outboxes.deliver(machine, outbox);
     }
 

@@ -174,9 +174,13 @@ public final class NodeGroups {
                             + " ReplicaHost");
         }
         return local(
-                group,
+                asHosted(group),
                 () -> checked(types(group), group.machine(), List.of(group.name())),
                 ReplicaIdentity.Role.PLAIN);
+    }
+
+    private <S, C, R> Group<S, C, R> asHosted(Group<S, C, R> group) {
+        return HostSetup.isTrial(system) ? group.withVoters(settings.replica().name()) : group;
     }
 
     private <S, C, R> LocalGroupHandle<C, R> local(
@@ -244,7 +248,8 @@ public final class NodeGroups {
 
     /** Starts the placement table of a group with partitions, and then the partitions. */
     public synchronized <C, R> NodePartitions<C, R> partitions(
-            Group<?, C, R> group, Path directory, Supplier<String> url) {
+            Group<?, C, R> described, Path directory, Supplier<String> url) {
+        Group<?, C, R> group = asHosted(described);
         GroupValidator.check(
                 group,
                 Rosters.of(group, settings.replica(), system.settings().config()),

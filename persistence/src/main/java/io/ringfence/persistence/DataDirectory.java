@@ -2,6 +2,7 @@ package io.ringfence.persistence;
 
 import io.ringfence.fence.internal.DurableFile;
 import io.ringfence.persistence.journal.DirectoryLock;
+import io.ringfence.persistence.journal.PropertiesFile;
 import io.ringfence.persistence.journal.StoreRecord;
 import io.ringfence.persistence.postgres.FileOwner;
 import io.ringfence.protocol.ReplicaId;
@@ -31,6 +32,10 @@ import java.util.Properties;
  */
 public final class DataDirectory implements AutoCloseable {
     private static final String FORMAT = "1";
+
+    /** An earlier release, which would run the trial as a real node, does not know this format. */
+    private static final String TRIAL = "trial";
+
     private static final String IDENTITY = "replica.properties";
 
     private final DirectoryLock lock;
@@ -58,15 +63,37 @@ public final class DataDirectory implements AutoCloseable {
      * @param groups at least one; a new directory belongs to the first
      */
     public static DataDirectory open(Path directory, List<String> groups, ReplicaId replica) {
-        return open(directory, groups, replica, "give each replica a directory of its own");
+        return open(directory, groups, replica, "give each replica a directory of its own", FORMAT);
+    }
+
+    /**
+     * Creates a directory for the trial of a backup, unless it is one already.
+     *
+     * @throws StartupException if it is another data directory
+     */
+    public static void createTrial(Path directory, String group, ReplicaId replica) {
+        if (!Files.exists(directory.resolve(IDENTITY))) {
+            open(directory, List.of(group), replica, "name a new directory", TRIAL).close();
+        }
+        if (isTrial(directory)) return;
+        throw new StartupException(
+                directory + " is the data directory of a real node: name a new one for the trial");
+    }
+
+    /** Whether {@link #createTrial} has created the directory. That never changes. */
+    public static boolean isTrial(Path directory) {
+        return new PropertiesFile(directory.resolve(IDENTITY))
+                .read()
+                .filter(identity -> TRIAL.equals(identity.getProperty("format")))
+                .isPresent();
     }
 
     private static DataDirectory open(
-            Path directory, List<String> groups, ReplicaId replica, String advice) {
+            Path directory, List<String> groups, ReplicaId replica, String advice, String format) {
         DirectoryLock lock = DirectoryLock.take(directory);
         try {
             DataDirectory opened = new DataDirectory(lock);
-            opened.claim(groups, replica, advice);
+            opened.claim(groups, replica, advice, format);
             return opened;
         } catch (IOException e) {
             lock.close();
@@ -99,7 +126,11 @@ public final class DataDirectory implements AutoCloseable {
         requireExists(directory, directory.resolve(IDENTITY));
         if (embedded) requireExists(directory, postgresOf(directory));
         return open(
-                directory, List.of(group, groupOf(directory)), replica, "name it with --replica");
+                directory,
+                List.of(group, groupOf(directory)),
+                replica,
+                "name it with --replica",
+                FORMAT);
     }
 
     /** Whether the directory has a database, or belongs to a replica of another group. */
@@ -146,7 +177,8 @@ public final class DataDirectory implements AutoCloseable {
         lock.close();
     }
 
-    private void claim(List<String> groups, ReplicaId replica, String advice) throws IOException {
+    private void claim(List<String> groups, ReplicaId replica, String advice, String format)
+            throws IOException {
         Path identity = path().resolve(IDENTITY);
         if (Files.exists(identity)) {
             check(read(identity), identity, groups, replica, advice);
@@ -161,7 +193,7 @@ public final class DataDirectory implements AutoCloseable {
                             + " move the directory away");
         }
         new StoreRecord(path(), postgres()).recordNone();
-        DurableFile.write(identity, identity(groups.get(0), replica));
+        DurableFile.write(identity, identity(groups.get(0), replica, format));
         FileOwner.inherit(identity);
     }
 
@@ -175,9 +207,10 @@ public final class DataDirectory implements AutoCloseable {
         return read;
     }
 
-    private static String identity(String group, ReplicaId replica) throws IOException {
+    private static String identity(String group, ReplicaId replica, String format)
+            throws IOException {
         Properties identity = new Properties();
-        identity.setProperty("format", FORMAT);
+        identity.setProperty("format", format);
         identity.setProperty("group", group);
         identity.setProperty("replica", replica.name());
         identity.setProperty("created", Instant.now().toString());
@@ -188,7 +221,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void check(
             Properties read, Path identity, List<String> groups, ReplicaId replica, String advice) {
-        if (!FORMAT.equals(read.getProperty("format"))) {
+        if (!List.of(FORMAT, TRIAL).contains(read.getProperty("format", ""))) {
             throw new StartupException(
                     identity
                             + " is of format "

@@ -168,7 +168,9 @@ public final class RingfenceAutoConfiguration {
 
         private static ReplicaSetup<?, ?> setup(StarterNode node, MachineBeans machines) {
             List<Group<?, ?, ?>> groups = new ArrayList<>();
-            for (String name : machines.names()) groups.add(machines.group(name, node::partitions));
+            for (String name : machines.names()) {
+                groups.add(machines.group(name, () -> node.partitions(name)));
+            }
             new EntityBeans(machines).group(node.entityPartitions()).ifPresent(groups::add);
             ReplicaSetup<?, ?> setup = null;
             for (Group<?, ?, ?> each : groups) {

@@ -9,6 +9,7 @@ import io.ringfence.http.HttpListening;
 import io.ringfence.http.Token;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
+import io.ringfence.internal.partition.RestoreMark;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
@@ -139,17 +140,31 @@ final class StarterNode implements AutoCloseable {
     }
 
     /** There is no default for a deployment, because the number can never change. */
-    int partitions() {
+    int partitions(String group) {
         int count = node.getInt("partitions");
         if (count != 0) return count;
         if (temporary.isPresent()) return TEMPORARY_PARTITIONS;
+        Optional<RestoreMark> restored = RestoreMark.read(directory(), group);
+        if (restored.isPresent()) {
+            throw new StartupException(
+                    "set ringfence.node.partitions to %d, with which the group %s was restored"
+                            .formatted(restored.get().partitions(), group));
+        }
         throw new StartupException(
                 "set ringfence.node.partitions to the number of partitions: at least the most"
                         + " nodes that you expect. It can never change");
     }
 
+    /** Entities can change their number, while a {@code Partitioned} bean keeps its own. */
     int entityPartitions() {
-        return node.getInt("partitions") == 0 && temporary.isEmpty() ? 1 : partitions();
+        for (String setting : List.of("entity-partitions", "partitions")) {
+            if (node.getInt(setting) != 0) return node.getInt(setting);
+        }
+        return temporary.isEmpty() ? 1 : TEMPORARY_PARTITIONS;
+    }
+
+    private Path directory() {
+        return path("data-dir").orElse(Path.of("ringfence-data", replica));
     }
 
     List<String> voters() {
@@ -158,13 +173,12 @@ final class StarterNode implements AutoCloseable {
 
     /** Spring closes the host after the requests in flight, so the setup has no shutdown hook. */
     <C, R> ReplicaSetup<C, R> setup(Group<?, C, R> first) {
-        Path directory = path("data-dir").orElse(Path.of("ringfence-data", replica));
         Config overrides =
                 given.withoutPath("ringfence.node")
                         .withoutPath("ringfence.voters")
                         .withFallback(page());
         ReplicaSetup<C, R> setup =
-                ReplicaSetup.of(first, directory)
+                ReplicaSetup.of(first, directory())
                         .withOverrides(overrides)
                         .withNode(replica, address())
                         .withoutShutdownHook();

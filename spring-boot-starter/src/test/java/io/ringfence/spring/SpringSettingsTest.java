@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import io.ringfence.internal.partition.RestoreMark;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.StandardEnvironment;
@@ -115,5 +118,23 @@ class SpringSettingsTest {
         assertThatThrownBy(
                         () -> new StarterNode(read("ringfence: {voters: [r1, r2], replica: r1}")))
                 .hasMessageContaining("set ringfence.node.seeds");
+    }
+
+    @Test
+    void entitiesCanHaveAnotherNumberOfPartitionsThanOtherBeans() throws IOException {
+        StarterNode node =
+                new StarterNode(read("ringfence.node: {partitions: 8, entity-partitions: 2}"));
+
+        assertThat(node.entityPartitions()).isEqualTo(2);
+        assertThat(node.partitions("ledger")).isEqualTo(8);
+    }
+
+    @Test
+    void aForgottenNumberOfPartitionsIsNamedAfterARestore(@TempDir Path data) throws IOException {
+        new RestoreMark("b1", 6, List.of("r1"), true).write(data, "ledger");
+        StarterNode node = new StarterNode(read("ringfence.node.data-dir: " + data));
+
+        assertThatThrownBy(() -> node.partitions("ledger"))
+                .hasMessageContaining("set ringfence.node.partitions to 6");
     }
 }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -146,6 +147,62 @@ class RestoreGroupsTest {
             assertThat(replica.thenCompose(own -> own.status()).toCompletableFuture().join())
                     .matches(status -> status.groupId().isEmpty());
         }
+    }
+
+    @Test
+    void aPartitionsFileMustBeOfTheSameNumberAndCluster() throws Exception {
+        Group<?, ?, ?> three = SHOP.withPartitions(3);
+        ReplicaHost<?, ?> foreign = scene.start(scene.setup("foreign", "r1", three, LEDGER));
+        scene.fill(three, 9);
+        LedgerHosts.transfer(foreign.partitioned(LEDGER), 5);
+        scene.backUp("shop", "shop-of-3");
+        scene.backUp("ledger", "foreign-ledger");
+        scene.stop();
+        ReplicaSetup<?, ?> node = all("old");
+        scene.offline(Exit.OK, node, "empty-replica", "--group=shop-1", "--yes");
+        scene.offline(Exit.OK, node, "empty-replica", "--group=ledger-1", "--yes");
+
+        assertThat(restoreOne(Exit.REJECTED, node, "shop-of-3/shop-1"))
+                .contains("a backup with 3 partitions, but the group shop has 2");
+        assertThat(restoreOne(Exit.REJECTED, node, "shop-of-3/shop-2"))
+                .contains("with 3 partitions");
+        assertThat(restoreOne(Exit.REJECTED, node, "foreign-ledger/ledger-1"))
+                .contains("it is of another cluster");
+        assertThat(restoreOne(Exit.REJECTED, all("new"), "shop/shop-1"))
+                .contains("name the backup's directory");
+        assertThat(all("new").directory()).doesNotExist();
+        assertThat(restoreOne(Exit.OK, node, copyAlone("ledger/ledger-1"))).contains("dry run");
+    }
+
+    @Test
+    void aRestoredGroupTakesAnEarlierPartitionsFileOnlyWithItsNumber() throws Exception {
+        ReplicaSetup<?, ?> node = scene.setup("restored", "r1", SHOP);
+        restore(node, "shop");
+        assertFilled(scene.start(node), SHOP, 1);
+        scene.stop();
+        scene.offline(Exit.OK, node, "empty-replica", "--group=shop-1", "--yes");
+
+        String alone = copyAlone("shop/shop-1");
+        assertThat(restoreOne(Exit.REJECTED, node, alone)).contains("add --partitions 2");
+        restoreOne(Exit.OK, node, alone, "--partitions=2");
+        restoreOne(Exit.OK, node, "shop/shop-1");
+
+        assertFilled(scene.start(node), SHOP, 1);
+    }
+
+    /** Copies a partition's file without its manifest. */
+    private static String copyAlone(String file) throws IOException {
+        String name = Path.of(file).getFileName().toString();
+        Files.copy(root.resolve(file + ".backup"), root.resolve(name + ".backup"));
+        return name;
+    }
+
+    private static String restoreOne(
+            int exit, ReplicaSetup<?, ?> node, String file, String... more) {
+        String group = Path.of(file).getFileName().toString();
+        Stream<String> line = Stream.of("restore", scene.path(file + ".backup"), "--group", group);
+        return scene.offline(
+                exit, node, Stream.concat(line, Stream.of(more)).toArray(String[]::new));
     }
 
     private static ReplicaSetup<?, ?> all(String generation) {

@@ -18,12 +18,14 @@ public final class HostSetup extends Setup {
     }
 
     private final List<String> groups;
+    private final boolean trial;
     private final Ownership ownership;
     private final Acquirer acquirer;
 
     /** Takes the names of the groups that will be started, and the current ownership. */
-    public HostSetup(List<String> groups, Ownership ownership, Acquirer acquirer) {
+    public HostSetup(List<String> groups, boolean trial, Ownership ownership, Acquirer acquirer) {
         this.groups = groups;
+        this.trial = trial;
         this.ownership = ownership;
         this.acquirer = acquirer;
     }
@@ -31,6 +33,11 @@ public final class HostSetup extends Setup {
     /** Empty when the application created the actor system itself. */
     public static Optional<HostSetup> of(ActorSystem<?> system) {
         return system.settings().setup().get(HostSetup.class);
+    }
+
+    /** Whether the node is the trial of a backup: the only voter of groups without handlers. */
+    public static boolean isTrial(ActorSystem<?> system) {
+        return of(system).filter(host -> host.trial).isPresent();
     }
 
     public List<String> groups() {

@@ -214,7 +214,7 @@ final class LocalReplicas<C, R> {
         forwarders.get(p).to(replica.actor());
         CourierTask courier =
                 new CourierTask(p, replica, to -> router.partition(to).requester(), gate, view);
-        tasks.started(replica.handle(), replica.handle().whileLeading("messages", courier));
+        tasks.started(replica.handle(), replica.runWhileLeading("messages", courier));
     }
 
     private Set<ReplicaId> peers(int p) {

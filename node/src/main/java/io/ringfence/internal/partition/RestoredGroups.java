@@ -1,5 +1,6 @@
 package io.ringfence.internal.partition;
 
+import io.ringfence.api.internal.Partition;
 import io.ringfence.persistence.journal.PropertiesFile;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +28,7 @@ public record RestoredGroups(Path directory) {
         return new TreeSet<>(
                 file().read().stream()
                         .flatMap(read -> Stream.of(read.getProperty(GROUPS, "").split(",")))
+                        .filter(name -> !name.isEmpty())
                         .toList());
     }
 
@@ -43,9 +46,22 @@ public record RestoredGroups(Path directory) {
         if (first) write(groups, true);
     }
 
+    /** A partition's file that was restored without its manifest was taken for a group. */
+    public void forgetPartitions(String group, int count) {
+        SortedSet<String> all = names();
+        if (all.removeAll(
+                IntStream.range(0, count).mapToObj(p -> Partition.name(group, p)).toList())) {
+            replace(all, false);
+        }
+    }
+
     private void write(Collection<String> more, boolean started) {
         SortedSet<String> all = names();
         all.addAll(more);
+        replace(all, started);
+    }
+
+    private void replace(SortedSet<String> all, boolean started) {
         file().write(Map.of(GROUPS, String.join(",", all), STARTED, Boolean.toString(started)));
     }
 }

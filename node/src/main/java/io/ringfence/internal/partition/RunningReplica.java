@@ -2,12 +2,15 @@ package io.ringfence.internal.partition;
 
 import akka.actor.typed.ActorRef;
 import io.ringfence.GroupHandle;
+import io.ringfence.LeaderTask;
+import io.ringfence.Registration;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.PublishedState;
+import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.internal.message.LeaderManagerMessage;
 import io.ringfence.internal.message.MembersFormat;
@@ -63,6 +66,15 @@ public record RunningReplica<C, R>(
             Set<ReplicaId> promoted,
             long epoch,
             long commitIndex) {}
+
+    /** Unlike the tasks of the application, this one also runs in the trial of a backup. */
+    Registration runWhileLeading(String name, LeaderTask task) {
+        return LeaderTaskRunner.start(
+                shared.group() + "-" + name,
+                task,
+                shared.published(),
+                shared.groupSettings().slowCall());
+    }
 
     boolean leads() {
         return shared.published().fence().isPresent();

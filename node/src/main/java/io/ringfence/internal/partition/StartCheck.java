@@ -119,7 +119,9 @@ public record StartCheck(StoredPartitions stored, int count, List<String> voters
 
     private String otherCount(String source, int right) {
         return ("%1$s %2$d partitions, but it is started with %3$s. Start it with"
-                        + " withPartitions(%2$d), or set the starter's partitions to %2$d")
+                        + " withPartitions(%2$d). With the starter, set"
+                        + " ringfence.node.entity-partitions for entities, or else"
+                        + " ringfence.node.partitions, to %2$d")
                 .formatted(source, right, count == 0 ? "none" : count);
     }
 

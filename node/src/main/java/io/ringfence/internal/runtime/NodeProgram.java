@@ -33,6 +33,11 @@ public interface NodeProgram {
         return false;
     }
 
+    /** See {@link Trial}. */
+    default boolean isTrial() {
+        return false;
+    }
+
     /** Called before the first actor system is created, and throws if the node must not start. */
     default void check(Database database, Ownership ownership) {}
 

@@ -167,7 +167,11 @@ public final class NodeRuntime {
     private ActorSystemRun start(Database running, Config settings, Ownership ownership)
             throws InterruptedException {
         HostSetup host =
-                new HostSetup(place.groups(), ownership, () -> database.reacquireOwnership(place));
+                new HostSetup(
+                        place.groups(),
+                        program.isTrial(),
+                        ownership,
+                        () -> database.reacquireOwnership(place));
         ActorSystemRun run;
         shutdown.beginCreation();
         try {

@@ -86,7 +86,7 @@ public final class EmptyReplicaCommand extends LocalCommand {
 
     /** The table goes last, so that no partition is bootstrapped empty after an interruption. */
     private int emptyAll(StoppedNode node, GroupReplica id) {
-        List<String> names = node.stored().names();
+        List<String> names = node.stored(id.group()).names();
         String all = String.join(", ", names);
         if (!yes) {
             console.out()

@@ -58,8 +58,9 @@ record PartitionsRestore(
      * Throws a {@link StartupException} if the node has anything of the group that this restore may
      * not replace. It replaces an earlier restore, unless a partition has run since.
      */
-    static void requireRoom(StoppedNode node) {
-        StoredPartitions stored = node.stored();
+    void requireRoom(StoppedNode node, Path dataDirectory) {
+        new RestoredGroups(dataDirectory).forgetPartitions(table.group(), count);
+        StoredPartitions stored = node.stored(table.group());
         StoredPartitions.Place place = stored.place();
         boolean unused =
                 RestoreMark.read(place.directory(), place.group())
@@ -105,7 +106,7 @@ record PartitionsRestore(
         List<Integer> own = complete.partitionsOf(table.replica().name());
         new RestoredGroups(dataDirectory).restoring(table.group());
         new RestoreMark("", count, voters, true).write(dataDirectory, table.group());
-        node.stored().names().forEach(node::empty);
+        node.stored(table.group()).names().forEach(node::empty);
         Console.Progress progress = console.progress("partitions restored", own.size());
         for (int i = 0; i < own.size(); i++) {
             restore(own.get(i), node);
@@ -115,16 +116,7 @@ record PartitionsRestore(
         complete.write(dataDirectory, table.group());
         console.out()
                 .printf(
-                        "%s has %d of the %d partitions of the group %s, from the backup"
-                            + " %s.%nRestore that backup on each of %s, and any other group of"
-                            + " these nodes into the same directories. Then start the nodes with %d"
-                            + " partitions. They copy the other replicas from one another.%n",
-                        table.replica(),
-                        own.size(),
-                        count,
-                        table.group(),
-                        set.id(),
-                        String.join(", ", voters),
-                        count);
+                        "%s has %d of the %d partitions of the group %s, from the backup %s.%n",
+                        table.replica(), own.size(), count, table.group(), set.id());
     }
 }

@@ -18,6 +18,7 @@ import io.ringfence.app.command.support.LoadedSettings;
 import io.ringfence.internal.partition.RestoredGroups;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.ChunkFailure;
+import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.inspection.InspectionFailure;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -318,6 +320,9 @@ public final class RecoveryCommands {
             })
     public static final class Restore extends LocalCommand {
         private static final int MEGABYTE = 1_000_000;
+        private static final String TRIAL_NEXT =
+                "Restore the service's other groups with --trial too. Then start the service as %s"
+                        + " on this data directory, and read from it.";
 
         private final Console console;
         private final LoadedSettings settings;
@@ -343,8 +348,17 @@ public final class RecoveryCommands {
                 paramLabel = "N",
                 description =
                         "For a backup with --freeze: the new number of partitions, as in"
-                                + " withPartitions (default: that of the backup).")
+                            + " withPartitions (default: that of the backup). For one partition's"
+                            + " file without its manifest: the number that the group had.")
         private Integer partitions;
+
+        @Option(
+                names = "--trial",
+                description =
+                        "Restore all partitions into one directory, to try the backup. Its node"
+                                + " stays out of every cluster, uses the embedded database, and"
+                                + " runs no outbox handler and no leader task.")
+        private boolean trial;
 
         @Mixin private ReplicaOptions replica;
 
@@ -367,125 +381,152 @@ public final class RecoveryCommands {
         public Integer call() throws InterruptedException {
             Logging.useStandardError();
             GroupReplica chosen = validated(replica::toGroupReplica);
-            Optional<Database> external = validated(database::database);
+            if (trial && (isTyped("--voters") || isTyped("--jdbc-url"))) {
+                throw usageError(
+                        "a trial is one node with the embedded database: leave out --voters and"
+                                + " --jdbc-url");
+            }
+            Optional<Database> external = trial ? Optional.empty() : validated(database::database);
             if (partitions != null && (partitions < 1 || partitions > Partition.COUNT_MAX)) {
                 throw usageError("--partitions must be from 1 to " + Partition.COUNT_MAX);
             }
-            if (Files.isDirectory(file)) return restorePartitions(chosen, external);
-            if (partitions != null) {
+            try {
+                String next =
+                        Files.isDirectory(file)
+                                ? restorePartitions(chosen, external)
+                                : restoreFile(chosen, external);
+                console.out().println(trial ? TRIAL_NEXT.formatted(chosen.replica()) : next);
+                return Exit.OK;
+            } catch (IOException | UncheckedIOException | StartupException e) {
+                throw new CommandFailure(Exit.REJECTED, "not restored: " + e.getMessage());
+            } catch (CompletionException | ChunkFailure.Unavailable e) {
+                throw new CommandFailure(
+                        Exit.UNKNOWN,
+                        "it may be restored or not: run the command again: "
+                                + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+            }
+        }
+
+        private StoppedNode open(
+                GroupReplica id, Optional<Database> external, Consumer<StoppedNode> check)
+                throws InterruptedException {
+            if (trial) {
+                DataDirectory.createTrial(dataDirectory, id.group(), id.replica());
+            } else if (DataDirectory.isTrial(dataDirectory)) {
+                throw new StartupException(
+                        dataDirectory + " is a trial: add --trial, or name a new data directory");
+            }
+            return StoppedNode.extend(id, dataDirectory, external, settings.file(), check);
+        }
+
+        /** Returns the operator's next step. */
+        private String restorePartitions(GroupReplica chosen, Optional<Database> external)
+                throws IOException, InterruptedException {
+            BackupSet set = BackupSet.read(file, files -> console.progress("files checked", files));
+            List<String> nodes = trial ? List.of(chosen.replica().name()) : validated(this::nodes);
+            if (!nodes.contains(chosen.replica().name())) {
+                throw usageError(
+                        "name all nodes of the new cluster with --voters, also "
+                                + chosen.replica());
+            }
+            if (isTyped("--group") && !chosen.group().equals(set.group())) {
+                throw new StartupException(
+                        "it is a backup of the group "
+                                + set.group()
+                                + ", not of "
+                                + chosen.group());
+            }
+            GroupReplica table = new GroupReplica(set.group(), chosen.replica());
+            int count = partitions == null ? set.digests().size() : partitions;
+            PartitionsRestore restore =
+                    new PartitionsRestore(console, set, table, nodes, count, FrozenBackup.of(set));
+            try (StoppedNode node =
+                    open(table, external, opened -> restore.requireRoom(opened, dataDirectory))) {
+                restore.into(node, dataDirectory);
+            }
+            return ("Restore that backup on each of %s, and any other group of these nodes into the"
+                        + " same directories. Then start the nodes with %d partitions. They copy"
+                        + " the other replicas from one another.")
+                    .formatted(String.join(", ", nodes), count);
+        }
+
+        private List<String> nodes() {
+            return voters.stream().map(id -> ReplicaId.of(id.strip()).name()).distinct().toList();
+        }
+
+        /** Returns the operator's next step. */
+        private String restoreFile(GroupReplica chosen, Optional<Database> external)
+                throws IOException, InterruptedException {
+            try (DataInputStream in =
+                    new DataInputStream(new BufferedInputStream(Input.file(file)))) {
+                BackupHeader header = BackupHeader.read(in);
+                Optional<PartitionFile> partition = partitionFile(header, chosen, external);
+                boolean[] isPartition = {false};
+                Consumer<StoppedNode> check =
+                        node -> {
+                            isPartition[0] =
+                                    partition
+                                            .filter(
+                                                    one ->
+                                                            one.fits(
+                                                                    node,
+                                                                    Optional.ofNullable(
+                                                                            partitions)))
+                                            .isPresent();
+                            node.makeRoom(header);
+                        };
+                try (StoppedNode node = open(chosen, external, check)) {
+                    if (!isPartition[0])
+                        new RestoredGroups(dataDirectory).restoring(header.group());
+                    write(node, header, in);
+                }
+                console.out()
+                        .printf(
+                                "%s has the state of the group %s at entry %s.%n",
+                                chosen.replica(), header.group(), header.snapshot().at());
+                return isPartition[0]
+                        ? "Repeat the dry run of 'ringfence recover-group' on this node now."
+                        : "Start all nodes now. The others must have no data of that group: see"
+                                + " 'ringfence empty-replica'.";
+            }
+        }
+
+        /** Throws for a file that cannot be restored, before the data directory is created. */
+        private Optional<PartitionFile> partitionFile(
+                BackupHeader header, GroupReplica chosen, Optional<Database> external)
+                throws IOException {
+            Optional<PartitionFile> partition = PartitionFile.of(file, header);
+            if (partitions != null && partition.isEmpty()) {
                 throw usageError(
                         "--partitions needs the directory that ringfence backup --freeze has saved,"
                                 + " and "
                                 + file
                                 + " is not a directory");
             }
-            try (DataInputStream in =
-                    new DataInputStream(new BufferedInputStream(Input.file(file)))) {
-                BackupHeader header = BackupHeader.read(in);
-                if (!header.group().equals(chosen.group())) {
-                    throw new StartupException(
-                            "it is a backup of the group %s, not of %s: name the group with --group"
-                                    .formatted(header.group(), chosen.group()));
-                }
-                restore(chosen, external, header, in);
-                console.out()
-                        .printf(
-                                "%s has the state of the group %s at entry %s.%nStart all nodes"
-                                        + " now. The others must have no data of that group: see"
-                                        + " 'ringfence empty-replica'.%n",
-                                chosen.replica(), header.group(), header.snapshot().at());
-                return Exit.OK;
-            } catch (IOException | UncheckedIOException | StartupException e) {
-                throw new CommandFailure(Exit.REJECTED, "not restored: " + e.getMessage());
+            boolean certain =
+                    partitions != null || partition.flatMap(PartitionFile::listed).isPresent();
+            if (certain
+                    && !DataDirectory.isShared(dataDirectory, header.group(), external.isEmpty())) {
+                throw partition.orElseThrow().withoutTable();
             }
-        }
-
-        private int restorePartitions(GroupReplica chosen, Optional<Database> external)
-                throws InterruptedException {
-            try {
-                BackupSet set =
-                        BackupSet.read(file, files -> console.progress("files checked", files));
-                List<String> nodes =
-                        validated(
-                                () ->
-                                        voters.stream()
-                                                .map(id -> ReplicaId.of(id.strip()).name())
-                                                .distinct()
-                                                .toList());
-                if (!nodes.contains(chosen.replica().name())) {
-                    throw usageError(
-                            "name all nodes of the new cluster with --voters, also "
-                                    + chosen.replica());
-                }
-                if (isTyped("--group") && !chosen.group().equals(set.group())) {
-                    throw new StartupException(
-                            "it is a backup of the group "
-                                    + set.group()
-                                    + ", not of "
-                                    + chosen.group());
-                }
-                GroupReplica table = new GroupReplica(set.group(), chosen.replica());
-                int count = partitions == null ? set.digests().size() : partitions;
-                PartitionsRestore restore =
-                        new PartitionsRestore(
-                                console, set, table, nodes, count, FrozenBackup.of(set));
-                try (StoppedNode node =
-                        StoppedNode.extend(
-                                table,
-                                dataDirectory,
-                                external,
-                                settings.file(),
-                                PartitionsRestore::requireRoom)) {
-                    restore.into(node, dataDirectory);
-                }
-                return Exit.OK;
-            } catch (IOException | UncheckedIOException | StartupException e) {
-                throw new CommandFailure(Exit.REJECTED, "not restored: " + e.getMessage());
-            } catch (CompletionException | ChunkFailure.Unavailable e) {
-                throw unknown(e);
+            if (!header.group().equals(chosen.group())) {
+                throw new StartupException(
+                        "it is a backup of the group %s, not of %s: name the group with --group"
+                                .formatted(header.group(), chosen.group()));
             }
+            return partition;
         }
 
-        private static boolean isPartition(StoppedNode node, BackupHeader header) {
-            int dash = header.group().lastIndexOf('-');
-            if (!header.group().matches(".+-\\d\\d?")) return false;
-            return Integer.parseInt(header.group().substring(dash + 1))
-                    < node.partitions(header.group().substring(0, dash));
-        }
-
-        private static CommandFailure unknown(RuntimeException failure) {
-            return new CommandFailure(
-                    Exit.UNKNOWN,
-                    "it may be restored or not: run the command again: "
-                            + Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
-        }
-
-        private void restore(
-                GroupReplica chosen,
-                Optional<Database> external,
-                BackupHeader header,
-                DataInputStream in)
-                throws IOException, InterruptedException {
+        private void write(StoppedNode node, BackupHeader header, DataInputStream in)
+                throws IOException {
             long total = header.chunks().bytes() / MEGABYTE;
             Console.Progress progress = console.progress("MB restored", total);
-            try (StoppedNode node =
-                    StoppedNode.extend(
-                            chosen,
-                            dataDirectory,
-                            external,
-                            settings.file(),
-                            opened -> opened.makeRoom(header))) {
-                if (!isPartition(node, header))
-                    new RestoredGroups(dataDirectory).restoring(header.group());
-                node.restore(
-                        header,
-                        in,
-                        bytes -> {
-                            if (bytes / MEGABYTE < total) progress.at(bytes / MEGABYTE);
-                        });
-            } catch (CompletionException | ChunkFailure.Unavailable e) {
-                throw unknown(e);
-            }
+            node.restore(
+                    header,
+                    in,
+                    bytes -> {
+                        if (bytes / MEGABYTE < total) progress.at(bytes / MEGABYTE);
+                    });
         }
     }
 }
