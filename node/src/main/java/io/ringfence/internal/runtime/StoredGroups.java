@@ -123,8 +123,8 @@ public record StoredGroups(List<Group<?, ?, ?>> groups, Path directory, Config s
         expected().forEach(group -> awaited.await(group.name()));
         List<GroupHandle<?, ?>> handles = start.get();
         for (int i = 0; i < groups.size(); i++) {
-            if (awaited.isAwaited(groups.get(i).name()))
-                poll(system, groups.get(i), handles.get(i));
+            Group<?, ?, ?> group = groups.get(i);
+            if (awaited.isAwaited(group.name())) poll(system, group, handles.get(i));
         }
     }
 

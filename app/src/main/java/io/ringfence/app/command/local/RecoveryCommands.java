@@ -476,8 +476,9 @@ public final class RecoveryCommands {
                             node.makeRoom(header);
                         };
                 try (StoppedNode node = open(chosen, external, check)) {
-                    if (!isPartition[0])
+                    if (!isPartition[0]) {
                         new RestoredGroups(dataDirectory).restoring(header.group());
+                    }
                     write(node, header, in);
                 }
                 console.out()
