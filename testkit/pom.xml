@@ -59,6 +59,18 @@
                     <type>test-jar</type>
                     <scope>test</scope>
                 </dependency>
+                <dependency>
+                    <!-- For the commands that back up and restore the corpus. -->
+                    <groupId>io.ringfence</groupId>
+                    <artifactId>ringfence-app</artifactId>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <!-- For "mvn test", which builds no jar that would contain it. -->
+                    <groupId>io.vertx</groupId>
+                    <artifactId>vertx-core</artifactId>
+                    <scope>test</scope>
+                </dependency>
             </dependencies>
         </profile>
         <profile>
