@@ -41,7 +41,7 @@ public final class StoppedReplica implements AutoCloseable {
 
     private final ActorSystem<Tell> system;
     private final ReplicaRules rules;
-    private final CompletableFuture<ReplicaState> recovered;
+    private CompletableFuture<ReplicaState> latest;
 
     private record Tell(
             Function<ReplicaState, List<Event>> rule, CompletableFuture<ReplicaState> written) {}
@@ -50,7 +50,7 @@ public final class StoppedReplica implements AutoCloseable {
             ActorSystem<Tell> system, Roster alone, CompletableFuture<ReplicaState> recovered) {
         this.system = system;
         this.rules = ReplicaRules.of(alone, 1);
-        this.recovered = recovered;
+        this.latest = recovered;
     }
 
     /**
@@ -107,12 +107,12 @@ public final class StoppedReplica implements AutoCloseable {
     }
 
     /**
-     * The state of the replica. Blocks until its journal was read.
+     * The state of the replica, with all that was written. Blocks until its journal was read.
      *
      * @throws CompletionException if the journal cannot be read
      */
     public ReplicaState state() {
-        return recovered.join();
+        return latest.join();
     }
 
     /**
@@ -129,7 +129,8 @@ public final class StoppedReplica implements AutoCloseable {
         CompletableFuture<ReplicaState> written = new CompletableFuture<>();
         failOnTermination(written);
         system.tell(new Tell(rule, written));
-        return written.join();
+        latest = written;
+        return state();
     }
 
     /** Terminates the actor system, and waits for that. */
