@@ -176,8 +176,9 @@ final class Corpus implements AutoCloseable {
     CorpusKind<?, ?, ?> kind(Row row, int release, Role role, JsonMapping json)
             throws IOException, ReflectiveOperationException {
         Map<String, Object> samples = new LinkedHashMap<>();
-        for (Sample each : Sample.values())
+        for (Sample each : Sample.values()) {
             samples.put(key(row, release, each), value(row, release, each));
+        }
         Class<?> type = load(row, "Kinds$" + names.get(row.source(release)) + role);
         var kind = (CorpusKind<?, ?, ?>) type.getConstructor().newInstance();
         kind.init(

@@ -5,18 +5,18 @@ import static io.ringfence.testkit.CorpusClass.BASE;
 import static io.ringfence.testkit.CorpusClass.INITIAL;
 
 import io.ringfence.testkit.CorpusClass.Field;
-import io.ringfence.testkit.CorpusClass.Type;
+import io.ringfence.testkit.CorpusClass.FieldType;
 import java.util.List;
 import java.util.Optional;
 
 /** The changes of the {@link ChangeTable} and those of defaults, as the releases of one class. */
 enum CorpusChange {
-    FIELD_ADDED(BASE, BASE.with(new Field("remark", Type.TEXT))),
-    FIELD_WIDENED(BASE, BASE.with(new Field("pieces", Type.LONG))),
-    FIELD_REMOVED(BASE.with(new Field("remark", Type.TEXT)), BASE),
-    FIELD_RENAMED(BASE, BASE.without("pieces").with(new Field("count", Type.INT))),
-    FIELD_RENAMED_IN_CODE(BASE, BASE.with(new Field("count", "pieces", Type.INT, null))),
-    FIELD_RETYPED(BASE, BASE.with(new Field("pieces", Type.TEXT))),
+    FIELD_ADDED(BASE, BASE.with(new Field("remark", FieldType.TEXT))),
+    FIELD_WIDENED(BASE, BASE.with(new Field("pieces", FieldType.LONG))),
+    FIELD_REMOVED(BASE.with(new Field("remark", FieldType.TEXT)), BASE),
+    FIELD_RENAMED(BASE, BASE.without("pieces").with(new Field("count", FieldType.INT))),
+    FIELD_RENAMED_IN_CODE(BASE, BASE.with(new Field("count", "pieces", FieldType.INT, null))),
+    FIELD_RETYPED(BASE, BASE.with(new Field("pieces", FieldType.TEXT))),
     KIND_ADDED(BASE.withKinds("Open"), BASE),
     KIND_REMOVED(BASE, BASE.withKinds("Open")),
     CONSTANT_ADDED(BASE.withConstants("RED"), BASE),
@@ -25,22 +25,22 @@ enum CorpusChange {
             BASE,
             ADDED,
             ADDED.with(
-                    new Field("remark", Type.TEXT),
-                    new Field("limit", Type.INT, 7),
-                    new Field("channel", Type.TEXT, "app"),
-                    new Field("regions", Type.LIST, List.of("us")))),
-    ADDED_WITH_CLOCK(BASE, BASE.with(new Field("at", Type.LONG, CorpusClass.CLOCK))),
+                    new Field("remark", FieldType.TEXT),
+                    new Field("limit", FieldType.INT, 7),
+                    new Field("channel", FieldType.TEXT, "app"),
+                    new Field("regions", FieldType.LIST, List.of("us")))),
+    ADDED_WITH_CLOCK(BASE, BASE.with(new Field("at", FieldType.LONG, CorpusClass.CLOCK))),
     DEFAULTS_GIVEN(BASE, INITIAL),
     DEFAULTS_CHANGED(
             INITIAL,
             INITIAL.with(
-                    new Field("pieces", Type.INT, 60),
-                    new Field("note", Type.TEXT, "AGAIN"),
-                    new Field("tags", Type.LIST, List.of("old")))),
+                    new Field("pieces", FieldType.INT, 60),
+                    new Field("note", FieldType.TEXT, "AGAIN"),
+                    new Field("tags", FieldType.LIST, List.of("old")))),
     DEFAULTS_REMOVED(INITIAL, BASE),
-    ADDED_WITHOUT_DEFAULT(BASE, BASE.with(new Field("owner", Type.NON_NULL_TEXT))),
-    MADE_NULLABLE(BASE.with(new Field("note", Type.NON_NULL_TEXT)), BASE),
-    MADE_NON_NULL(BASE, BASE.with(new Field("note", Type.NON_NULL_TEXT))),
+    ADDED_WITHOUT_DEFAULT(BASE, BASE.with(new Field("owner", FieldType.NON_NULL_TEXT))),
+    MADE_NULLABLE(BASE.with(new Field("note", FieldType.NON_NULL_TEXT)), BASE),
+    MADE_NON_NULL(BASE, BASE.with(new Field("note", FieldType.NON_NULL_TEXT))),
     /** The first release has a plain class of the same language. */
     TOOL_ADOPTED(BASE, BASE),
     TOOL_ADOPTED_WITH_DEFAULTS(INITIAL, INITIAL);

@@ -19,28 +19,28 @@ record CorpusClass(List<Field> fields, List<String> constants, List<String> kind
     static final CorpusClass BASE =
             new CorpusClass(
                     List.of(
-                            new Field("pieces", Type.INT),
-                            new Field("note", Type.TEXT),
-                            new Field("paid", Type.BOOLEAN),
-                            new Field("tags", Type.LIST),
-                            new Field("color", Type.COLOR),
-                            new Field("stage", Type.STAGE)),
+                            new Field("pieces", FieldType.INT),
+                            new Field("note", FieldType.TEXT),
+                            new Field("paid", FieldType.BOOLEAN),
+                            new Field("tags", FieldType.LIST),
+                            new Field("color", FieldType.COLOR),
+                            new Field("stage", FieldType.STAGE)),
                     List.of("RED", "BLUE"),
                     List.of("Open", "Closed"));
 
     static final CorpusClass INITIAL =
             BASE.with(
-                    new Field("pieces", Type.INT, 50),
-                    new Field("note", Type.TEXT, "WELCOME"),
-                    new Field("paid", Type.BOOLEAN, true),
-                    new Field("tags", Type.LIST, List.of("new")));
+                    new Field("pieces", FieldType.INT, 50),
+                    new Field("note", FieldType.TEXT, "WELCOME"),
+                    new Field("paid", FieldType.BOOLEAN, true),
+                    new Field("tags", FieldType.LIST, List.of("new")));
 
     static final CorpusClass ADDED =
             BASE.with(
-                    new Field("limit", Type.INT, 500),
-                    new Field("active", Type.BOOLEAN, true),
-                    new Field("channel", Type.TEXT, "web"),
-                    new Field("regions", Type.LIST, List.of("eu")));
+                    new Field("limit", FieldType.INT, 500),
+                    new Field("active", FieldType.BOOLEAN, true),
+                    new Field("channel", FieldType.TEXT, "web"),
+                    new Field("regions", FieldType.LIST, List.of("eu")));
 
     /** The JSON may leave out a field that is blank, or that has its default. */
     enum Sample {
@@ -55,7 +55,7 @@ record CorpusClass(List<Field> fields, List<String> constants, List<String> kind
     static final List<Sample> STORED =
             List.of(Sample.BLANK, Sample.DEFAULT, Sample.ODD, Sample.EVEN);
 
-    enum Type {
+    enum FieldType {
         INT("int", "Int", 0, 3, 4),
         LONG("long", "Long", 0L, 3L, 1L << 40),
         BOOLEAN("boolean", "Boolean", false, true, false),
@@ -71,7 +71,7 @@ record CorpusClass(List<Field> fields, List<String> constants, List<String> kind
         private final Object odd;
         private final Object even;
 
-        Type(String java, String kotlin, Object blank, Object odd, Object even) {
+        FieldType(String java, String kotlin, Object blank, Object odd, Object even) {
             this.java = java;
             this.kotlin = kotlin;
             this.blank = blank;
@@ -86,12 +86,12 @@ record CorpusClass(List<Field> fields, List<String> constants, List<String> kind
      * @param json its name in the JSON
      * @param initial its default or initial value; null if it has none
      */
-    record Field(String name, String json, Type type, Object initial) {
-        Field(String name, Type type) {
+    record Field(String name, String json, FieldType type, Object initial) {
+        Field(String name, FieldType type) {
             this(name, name, type, null);
         }
 
-        Field(String name, Type type, Object initial) {
+        Field(String name, FieldType type, Object initial) {
             this(name, name, type, initial);
         }
 
@@ -106,7 +106,7 @@ record CorpusClass(List<Field> fields, List<String> constants, List<String> kind
                 case DEFAULT -> CLOCK.equals(initial) ? type.odd : absent();
                 case ODD -> type.odd;
                 case EVEN -> type.even;
-                case EMPTY -> type == Type.LIST ? List.of("empty") : type.odd;
+                case EMPTY -> type == FieldType.LIST ? List.of("empty") : type.odd;
             };
         }
     }
@@ -146,9 +146,11 @@ record CorpusClass(List<Field> fields, List<String> constants, List<String> kind
     private Object part(Field field, Class<?> type, Sample sample)
             throws ReflectiveOperationException {
         if (sample == Sample.BLANK) return field.sample(sample);
-        int choice = sample.ordinal() - 1;
-        if (field.type() == Type.COLOR) return type.getEnumConstants()[choice % constants.size()];
-        if (field.type() != Type.STAGE) return field.sample(sample);
+        int choice = List.of(Sample.values()).indexOf(sample) - 1;
+        if (field.type() == FieldType.COLOR) {
+            return type.getEnumConstants()[choice % constants.size()];
+        }
+        if (field.type() != FieldType.STAGE) return field.sample(sample);
         String kind = type.getEnclosingClass().getName() + "$" + kinds.get(choice % kinds.size());
         Object stage = allocate(type.getClassLoader().loadClass(kind));
         accessible(stage.getClass(), "step").set(stage, choice);
@@ -160,7 +162,7 @@ record CorpusClass(List<Field> fields, List<String> constants, List<String> kind
         Map<String, String> texts = new TreeMap<>();
         for (Field field : fields) {
             Object part = accessible(value.getClass(), field.name()).get(value);
-            if (part != null && field.type() == Type.STAGE) {
+            if (part != null && field.type() == FieldType.STAGE) {
                 part =
                         part.getClass().getSimpleName()
                                 + accessible(part.getClass(), "step").get(part);

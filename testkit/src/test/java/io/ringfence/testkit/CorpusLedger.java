@@ -33,8 +33,9 @@ final class CorpusLedger {
             }
             Map<String, String> actual =
                     each.row().release(release).describe(read.apply(each.key()));
-            if (!actual.equals(expected))
+            if (!actual.equals(expected)) {
                 wrong.add(each.key() + " is " + actual + ", not " + expected);
+            }
         }
         assertThat(wrong).as("what release %d misreads", release).isEmpty();
     }

@@ -50,8 +50,9 @@ final class CorpusNode implements AutoCloseable {
         this.corpus = corpus;
         this.setup = setup;
         JsonMapping json = JsonMapping.with();
-        for (Row row : setup.rows())
+        for (Row row : setup.rows()) {
             kinds.put(row, corpus.kind(row, setup.release(), Role.BOTH, json));
+        }
         Group<?, ?, ?> group =
                 Group.of("shop", kinds.values().toArray(new Entity<?, ?, ?, ?>[0]))
                         .withPartitions(setup.partitions())

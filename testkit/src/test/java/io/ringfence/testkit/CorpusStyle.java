@@ -3,7 +3,7 @@ package io.ringfence.testkit;
 import static java.util.stream.Collectors.joining;
 
 import io.ringfence.testkit.CorpusClass.Field;
-import io.ringfence.testkit.CorpusClass.Type;
+import io.ringfence.testkit.CorpusClass.FieldType;
 import java.util.List;
 
 /** The ways in which users and their tools write a class, as generators of its source. */
@@ -79,7 +79,7 @@ enum CorpusStyle {
         String constants = String.join(", ", release.constants());
         String kinds =
                 release.kinds().stream()
-                        .map(kind -> declare(kind, List.of(new Field("step", Type.INT)), true))
+                        .map(kind -> declare(kind, List.of(new Field("step", FieldType.INT)), true))
                         .collect(joining("\n"));
         String template =
                 isKotlin()
@@ -134,7 +134,7 @@ enum CorpusStyle {
 
     private String javaField(Field field) {
         // As most beans do, these start with an empty list.
-        boolean list = field.type() == Type.LIST && !modifiers.equals("@Value");
+        boolean list = field.type() == FieldType.LIST && !modifiers.equals("@Value");
         boolean initial = field.initial() != null || list;
         return "%s %s private %s %s %s;"
                 .formatted(
@@ -148,7 +148,7 @@ enum CorpusStyle {
     private String kotlinField(Field field) {
         boolean wrapped =
                 this == KOTLIN_VALUES && KOTLIN_PRELUDE.contains(" " + field.type() + "(");
-        boolean blank = this == KOTLIN_DEFAULTS && field.type() != Type.NON_NULL_TEXT;
+        boolean blank = this == KOTLIN_DEFAULTS && field.type() != FieldType.NON_NULL_TEXT;
         String value = literal(field.absent());
         if (wrapped) value = field.type() + "(" + value + ")";
         return "%s val %s: %s %s"

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -176,12 +177,8 @@ class CorpusTest {
 
     /** Each row once, and every other one with JaCoCo's probes. */
     private static Stream<Row> mixed() {
-        return Corpus.rows(false).stream()
-                .map(
-                        row ->
-                                new Row(
-                                        row.style(),
-                                        row.change(),
-                                        (row.style().ordinal() + row.change().ordinal()) % 2 == 0));
+        List<Row> plain = Corpus.rows(false);
+        List<Row> probed = Corpus.rows(true);
+        return IntStream.range(0, plain.size()).mapToObj(i -> (i % 2 == 0 ? plain : probed).get(i));
     }
 }

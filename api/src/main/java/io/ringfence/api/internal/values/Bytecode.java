@@ -242,7 +242,10 @@ final class Bytecode {
     @SuppressWarnings("ReferenceEquality") // that is what these instructions test
     private boolean isTaken(int op) {
         if (op >= 198) return (pop() == null) == (op == 198);
-        if (op >= 165) return (pop() == pop()) == (op == 165);
+        if (op >= 165) {
+            Object top = pop();
+            return (pop() == top) == (op == 165);
+        }
         int second = op >= 159 ? (int) pop() : 0;
         int first = (int) pop();
         return switch ((op - 153) % 6) {

@@ -145,12 +145,14 @@ public final class ConstantDefault {
         ByteBuffer code = owner.code(method, MethodType.methodType(void.class));
         List<ByteBuffer> found = new ArrayList<>();
         for (int at = 0, start = 0; at + 2 < code.limit(); at++) {
-            if (op == PUT_FIELD && start == 0 && code.getChar(at) == (LOAD_THIS << 8 | SPECIAL))
+            if (op == PUT_FIELD && start == 0 && code.getChar(at) == ((LOAD_THIS << 8) | SPECIAL)) {
                 start = at + 4;
+            }
             int index = code.getChar(at + 1);
             if (at < start || code.get(at) != (byte) op || !owner.isOwnField(index)) continue;
-            if (owner.name(index).equals(field.getName()))
+            if (owner.name(index).equals(field.getName())) {
                 found.add(code.duplicate().limit(at).position(start));
+            }
             start = at + 3;
         }
         return found;
@@ -260,8 +262,9 @@ public final class ConstantDefault {
         if (owner instanceof Draft draft && draft.fields.containsKey(field)) {
             return draft.fields.get(field);
         }
-        if (owner instanceof Draft && owner.equals(incomplete))
+        if (owner instanceof Draft && owner.equals(incomplete)) {
             throw new NotConstant("uses another field");
+        }
         if (owner instanceof Draft) return field.getType().isPrimitive() ? zero(field) : null;
         if (owner instanceof Enum) throw new NotConstant("reads the variable " + member);
         return get(field, owner);
@@ -274,10 +277,14 @@ public final class ConstantDefault {
     private static void write(Member member, Object value, Object owner)
             throws NoSuchFieldException {
         Field field = field(member);
-        if (owner instanceof Draft draft) draft.fields.put(field, value);
-        else if (!(owner instanceof Enum) && field.trySetAccessible())
-            Fields.set(field, owner, Bytecode.as(field.getType(), value));
-        else throw new NotConstant("changes " + member);
+        if (owner instanceof Draft draft) {
+            draft.fields.put(field, value);
+            return;
+        }
+        if (owner instanceof Enum || !field.trySetAccessible()) {
+            throw new NotConstant("changes " + member);
+        }
+        Fields.set(field, owner, Bytecode.as(field.getType(), value));
     }
 
     /** Concatenates strings, or creates a lambda, which is never called. */

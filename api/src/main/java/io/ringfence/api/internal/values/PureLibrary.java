@@ -27,7 +27,8 @@ final class PureLibrary {
                         Duration|Period|Instant|Local\\w+|Offset\\w+|Year\\w*|Month\\w*|DayOfWeek
                       | Zone(Id|Offset))\\#(
                             [A-Z_]+|(of|plus|minus|with|to|get(?!Available|Rules|Display)|is)\\w*
-                          | parse|between|\\w+edBy|negated|at(Time|Offset|StartOfDay)|compareTo|equals)
+                          | parse|between|\\w+edBy|negated|at(Time|Offset|StartOfDay)
+                          | compareTo|equals)
                     | java.net.URI\\#(<init>|create)
                     | java.util.(
                         UUID\\#(<init>|fromString|toString) | Date\\#<init>\\(J
