@@ -22,8 +22,9 @@ record KotlinField(
     Optional<String> defaultJson() {
         if (!KotlinFields.isCreated(owner)) return Optional.empty();
         Optional<List<Object>> preset = preset();
-        if (preset.isPresent())
+        if (preset.isPresent()) {
             return json(preset.get().get(0)).map(text -> TypeShape.PRESET + text);
+        }
         return constant().filter(one -> !isBlank(one.get(0))).flatMap(one -> json(one.get(0)));
     }
 
