@@ -96,9 +96,25 @@ public record PartitionsStatus(
         }
         problems.addAll(new PartitionsHealth(partitions, table).problems());
         if (!(serving instanceof ServingState.Serving)) {
-            problems.add("Moves, backups and membership changes wait: start the missing nodes");
+            problems.add("Moves, backups and membership changes wait: " + remedyOfTable());
         }
         return problems;
+    }
+
+    /** Starting nodes does not help if those that are missing run already, without their data. */
+    private String remedyOfTable() {
+        GroupHealth health = GroupHealth.of(table, serving);
+        boolean empty =
+                table.stream()
+                        .anyMatch(
+                                each ->
+                                        each.reachable()
+                                                && health.missing().contains(each.replica()));
+        return health.state() == State.NO_QUORUM && empty
+                ? "too few of the running nodes have the data of the placement table. Start any"
+                      + " other node. If disks were lost, or a recovery is unfinished, stop all"
+                      + " nodes, and run ringfence recover-group"
+                : "start the missing nodes";
     }
 
     /** The fields of {@code /v1/status} that describe the whole group. */

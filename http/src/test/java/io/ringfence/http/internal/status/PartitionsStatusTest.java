@@ -9,15 +9,19 @@ import io.ringfence.Failover;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.http.Replicas;
+import io.ringfence.internal.context.ReplicaIdentity.Stranger;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.partition.Placement;
+import io.ringfence.protocol.partition.Row;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -95,6 +99,57 @@ class PartitionsStatusTest {
                 .singleElement()
                 .asString()
                 .startsWith("The outbox mails fails in g-1:");
+    }
+
+    private static String problemsOfTable(List<Stranger> strangers, ReplicaStatus... table) {
+        SortedMap<String, Placement.Host> hosts = new TreeMap<>();
+        hosts.put("r1", new Placement.Host("", false));
+        Row row = new Row(List.of("r1"), Optional.empty(), true, 0, 0);
+        Placement placement =
+                new Placement(1, hosts, List.of(row), new TreeMap<>(), new TreeMap<>(), 0);
+        return new PartitionsStatus(
+                        "g",
+                        new PartitionsView(placement, Map.of(), hosts.keySet()),
+                        List.of(partition(0, LEADER)),
+                        List.of(table),
+                        new ServingState.NotServing("no quorum"),
+                        strangers)
+                .health()
+                .get("problems")
+                .toString();
+    }
+
+    @Test
+    void aTableWhoseNodesRunWithoutTheirDataNeedsARecovery() {
+        ReplicaStatus r1 = Replicas.follower("r1");
+        assertThat(problemsOfTable(List.of(), r1, Replicas.unknown("r2"), Replicas.unknown("r3")))
+                .contains("start the missing nodes")
+                .doesNotContain("recover-group");
+        assertThat(
+                        problemsOfTable(
+                                List.of(),
+                                r1,
+                                Replicas.patient("r2", "wiped", 0, 2),
+                                Replicas.unknown("r3")))
+                .contains("run ringfence recover-group");
+    }
+
+    @Test
+    void onlyAStrangerThatIsStillInTheClusterIsAProblem() {
+        List<Stranger> strangers =
+                List.of(new Stranger("o1 is here", true), new Stranger("o2 has left", false));
+        assertThat(problemsOfTable(strangers, LEADER)).contains("o1 is here").doesNotContain("o2");
+
+        GroupHealth healthy =
+                GroupHealth.of(
+                        List.of(LEADER, Replicas.follower("r2"), Replicas.follower("r3")),
+                        LEADER.serving());
+        assertThat(healthy.with(strangers).state()).isEqualTo(GroupHealth.State.DEGRADED);
+        assertThat(healthy.with(strangers).summary())
+                .startsWith("Degraded")
+                .endsWith("o1 is here. Warning: o2 has left");
+        assertThat(healthy.with(strangers.subList(1, 2)).state())
+                .isEqualTo(GroupHealth.State.HEALTHY);
     }
 
     private static ReplicaStatus after(String lost, long atMillis, long timers) {
