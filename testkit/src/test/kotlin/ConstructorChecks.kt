@@ -43,7 +43,7 @@ class ConstructorChecks {
         @Transient @kotlinx.serialization.Transient val hits: Int = 1,
         @Transient @kotlinx.serialization.Transient val last: String = "x")
 
-    /** Each text is what 95d03993 wrote. */
+    /** Its first parameter is a mask, so it rejected each even quantity. */
     fun theConstructorOfKotlinxSerializationIsNotCalled() {
         for (n in 1..8) {
             comesBack(Added(n), """{"quantity":$n}""")
