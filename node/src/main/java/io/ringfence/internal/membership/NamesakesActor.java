@@ -202,8 +202,8 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
         Map<UniqueAddress, Member> now = new HashMap<>();
         for (Member member : m.state().getMembers()) {
             boolean down = member.status().equals(MemberStatus.down());
-            if (!down && member.hasRole(Rosters.IDENTIFIES))
-                now.put(member.uniqueAddress(), member);
+            if (down || !member.hasRole(Rosters.IDENTIFIES)) continue;
+            now.put(member.uniqueAddress(), member);
         }
         joined |= isMember(m.state());
         now.remove(cluster.selfMember().uniqueAddress());
