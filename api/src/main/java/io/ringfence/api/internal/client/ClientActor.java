@@ -306,7 +306,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private boolean isBetter(ClientWire.Connected other) {
         boolean restored = groups.of(group).generation() > 0;
         boolean differ = claims.isEmpty() != other.claims().isEmpty();
-        return restored && differ ? claims.isEmpty() : other.leads();
+        return (restored && differ) ? claims.isEmpty() : other.leads();
     }
 
     /** Only its epochs show that a node of an older version belongs to an earlier group. */
