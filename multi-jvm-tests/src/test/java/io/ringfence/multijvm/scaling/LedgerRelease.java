@@ -42,6 +42,7 @@ record LedgerRelease(String name, Map<String, String> changes) {
                 String pair() { return pair; }
                 long number() { return number; }
                 long cents() { return %1$s; }
+                public String toString() { return pair + " " + number + " " + %1$s; }
                 @com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder(withPrefix = "")
                 public static final class B {
                     private String p;
