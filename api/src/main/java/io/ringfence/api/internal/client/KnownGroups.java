@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Which group each name means to the clients of one actor system. They move on to a group that was
@@ -21,7 +22,7 @@ public final class KnownGroups implements Extension {
 
     private final Map<String, GroupIdentity> known = new ConcurrentHashMap<>();
     private final Set<String> awaited = new HashSet<>();
-    private volatile long revision;
+    private final AtomicLong revision = new AtomicLong();
 
     public static KnownGroups of(ActorSystem<?> system) {
         return ID.apply(system);
@@ -33,7 +34,7 @@ public final class KnownGroups implements Extension {
 
     /** Changes whenever {@link #refusal} may refuse a node that it has accepted. */
     long revision() {
-        return revision;
+        return revision.get();
     }
 
     /** The clients use no node of that group until this node has read its own replica. */
@@ -88,6 +89,6 @@ public final class KnownGroups implements Extension {
     }
 
     private void put(String group, GroupIdentity identity) {
-        if (!identity.equals(known.put(group, identity))) revision = revision + 1;
+        if (!identity.equals(known.put(group, identity))) revision.incrementAndGet();
     }
 }
