@@ -67,7 +67,6 @@ final class SimCluster {
     private final SimClients clients;
     private final SimFaults faults;
     private final SimQuorumCheck quorumCheck;
-    private final IdentityLedger identities;
 
     private final ReplicaRules joiner;
     private final LeaderRules rules;
@@ -106,7 +105,6 @@ final class SimCluster {
         this.plain = new SimGrowth(ledger.sessions());
         this.rules = configured.leaderRules(safety, plain);
         this.faults = new SimFaults(this::traceLine);
-        this.identities = new IdentityLedger(safety, nodes.values());
         this.quorumCheck = new SimQuorumCheck(nodes.values(), ledger);
         for (int i = 1; i <= replicas + configured.joiners(); i++) {
             ReplicaId id = ReplicaId.of("r" + i);
@@ -161,6 +159,10 @@ final class SimCluster {
     private ReplicaRules rules(SimNode n) {
         if (n.rules != null) return n.rules;
         return n.joins ? joiner : founder;
+    }
+
+    SafetyRules safety() {
+        return safety;
     }
 
     Ledger ledger() {
@@ -534,7 +536,6 @@ final class SimCluster {
         ledger.onEvent(before, event, n.state);
         quorumCheck.onEvent(n, before, event);
         LogLedger.onEvent(n);
-        identities.onEvent(n, before, event);
         ledger.divergence().onEvent(n, before, event);
         ledger.snapshots().onEvent(n, before.snapshots(), event);
     }

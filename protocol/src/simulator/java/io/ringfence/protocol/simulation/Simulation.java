@@ -32,6 +32,7 @@ final class Simulation extends SimTurns {
                     SimLateCopies::new,
                     SimMembers::new,
                     SimDisaster::new,
+                    SimIdentities::new,
                     SimDivergence::new,
                     SimReleases::new,
                     SimReplicaFaults::new,

@@ -38,8 +38,9 @@ record SameGroup(String name, OperatedGroup<?, ?> group, Routes.Handler route)
         GroupIdentity own = own();
         if (own.equals(GroupIdentity.NONE)) {
             // An empty replica forwards requests, and may be about to bootstrap another group.
-            if (group.serving() instanceof ServingState.Serving s && known.mayBeLedIn(s.epoch()))
+            if (group.serving() instanceof ServingState.Serving s && known.mayBeLedIn(s.epoch())) {
                 return;
+            }
             throw new Refusal(Problem.notServing("this node has no data of the group yet"));
         }
         if (own.isStrangerTo(known) && !own.supersedes(known)) {

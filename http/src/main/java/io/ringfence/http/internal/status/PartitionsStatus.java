@@ -112,8 +112,8 @@ public record PartitionsStatus(
                                                 && health.missing().contains(each.replica()));
         return health.state() == State.NO_QUORUM && empty
                 ? "too few of the running nodes have the data of the placement table. Start any"
-                      + " other node. If disks were lost, or a recovery is unfinished, stop all"
-                      + " nodes, and run ringfence recover-group"
+                        + " other node. If disks were lost, or a recovery is unfinished, stop all"
+                        + " nodes, and run ringfence recover-group"
                 : "start the missing nodes";
     }
 
