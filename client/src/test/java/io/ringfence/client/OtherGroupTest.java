@@ -16,7 +16,7 @@ class OtherGroupTest {
                         RegistryClient.connect(
                                 ClientSettings.of(own.url(), other.url())
                                         .withTimeout(Duration.ofSeconds(30)))) {
-            client.put("k", "ours").orElseThrow();
+            other.whileDown(() -> client.put("k", "ours").orElseThrow());
 
             own.whileDown(
                     () ->

@@ -42,7 +42,6 @@ class CommandLineTest {
                     put k v --file f                 | give VALUE or --file, not both
                     import nowhere                   | there is no file nowhere
                     txn nowhere                      | there is no file nowhere
-                    backup target                    | target is a directory: name a file in it
                     restore nowhere --replica r --data-dir d | there is no file nowhere
                     put k --file nowhere             | there is no file nowhere
                     delete k --prefix --if-version 3 | --if-version is for one key

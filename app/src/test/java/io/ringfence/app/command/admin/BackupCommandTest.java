@@ -137,6 +137,12 @@ class BackupCommandTest extends ServedCommands {
                 .withMessageContaining("does not use TLS");
     }
 
+    @Test
+    void aDirectoryIsWrongUsageForAGroupWithoutPartitions() {
+        assertThat(run("backup", directory.toString())).isEqualTo(2);
+        assertThat(terminal.err()).contains(directory + " is a directory: name a file in it");
+    }
+
     /** A directory is right for a group with partitions, and only a node can tell. */
     @Test
     void aNodeThatIsDownIsNamedInsteadOfTheDirectory() {
