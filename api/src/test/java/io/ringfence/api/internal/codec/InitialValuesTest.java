@@ -66,8 +66,8 @@ class InitialValuesTest {
     /** What Lombok generates for {@code @Value @Builder @Jacksonized} with a default. */
     @JsonDeserialize(builder = Built.Builder.class)
     static final class Built {
-        private final String id;
-        private final String coupon;
+        final String id;
+        final String coupon;
 
         Built(String id, String coupon) {
             this.id = requireNonNull(id);

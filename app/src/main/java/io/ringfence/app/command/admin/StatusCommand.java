@@ -101,6 +101,7 @@ public final class StatusCommand extends ClientCommand {
         for (JsonNode r : replicas) {
             for (String remark : remarks(r)) lines.add(r.path("replica").asText() + ": " + remark);
         }
+        for (JsonNode node : cluster.path("strangers")) lines.add(Table.plain(node.asText()));
         return lines;
     }
 

@@ -51,6 +51,12 @@ class StatusCommandTest {
     }
 
     @Test
+    void aNodeOfAnotherGroupIsNamed() throws IOException {
+        String cluster = "{\"replicas\": [], \"strangers\": [\"The node r4 is ignored\"]}";
+        assertThat(StatusCommand.lines(Json.read(cluster))).endsWith("The node r4 is ignored");
+    }
+
+    @Test
     void theClocksAreShown() throws IOException {
         String cluster =
                 """

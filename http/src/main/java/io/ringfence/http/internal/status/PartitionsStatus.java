@@ -199,7 +199,7 @@ public record PartitionsStatus(
 
     /** The body of {@code /v1/cluster}. Its replicas and members are the nodes. */
     public Map<String, Object> cluster() {
-        Map<String, Object> body = StatusJson.of(table, serving);
+        Map<String, Object> body = StatusJson.of(table, serving, strangers);
         body.put("table", body.put("health", health()));
         if (replicas().anyMatch(ReplicaStatus::reachable)) {
             body.put("rules", ReleaseJson.of(table, replicas().toList()));

@@ -38,6 +38,7 @@ public final class StatusJson {
             List<ReplicaStatus> replicas, ServingState serving, List<Stranger> strangers) {
         return JsonObject.with("group", replicas.stream().map(ReplicaStatus::group).findFirst())
                 .and("health", of(GroupHealth.of(replicas, serving).with(strangers)))
+                .and("strangers", strangers.stream().map(Stranger::sentence).toList())
                 .and("members", GroupHealth.members(replicas).map(MembersJson::of))
                 .and("rules", ReleaseJson.of(replicas, replicas))
                 .and("clock", GroupHealth.clock(replicas).map(StatusJson::of))
