@@ -97,8 +97,9 @@ function showHead({ cluster, status }, sinceMillis) {
   document.title = headline(health) + " – " + cluster.group;
   setText("group", cluster.group ?? "");
   const pill = byId("health");
-  const filling = health.state === "healthy" && replicas.some(r => r.heap?.warning);
-  pill.dataset.state = old ? "unknown" : filling ? "degraded" : health.state;
+  const warned = health.state === "healthy"
+    && (replicas.some(r => r.heap?.warning) || cluster.strangers?.length > 0);
+  pill.dataset.state = old ? "unknown" : warned ? "degraded" : health.state;
   setText("health", (old ? "Last known: " : "") + headline(health));
   byId("nodes").replaceChildren("Nodes: ", ...replicas.map(r => link(r, status.replica)));
   showGroups(status.groups ?? [], cluster.group);
