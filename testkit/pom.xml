@@ -60,6 +60,11 @@
                     <scope>test</scope>
                 </dependency>
                 <dependency>
+                    <groupId>com.typesafe.akka</groupId>
+                    <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
                     <!-- For the commands that back up and restore the corpus. -->
                     <groupId>io.ringfence</groupId>
                     <artifactId>ringfence-app</artifactId>

@@ -140,10 +140,13 @@ class RepartitionTest {
                         "outbox orders of shop-",
                         "the table is locked",
                         "takes commands again");
+        awaitFrozen(false);
         freezeLikeAKilledBackup();
+        awaitFrozen(true);
         assertThat(online(Exit.REJECTED, "backup", "--freeze", "--drain-timeout", "0s", path("b")))
                 .contains("was frozen before this command", "ringfence unfreeze");
         online(Exit.OK, "unfreeze");
+        awaitFrozen(false);
         failing = false;
 
         done(host.entities(Order.class).submit(new Order.Place("bad", "tea", -1), TIMEOUT));
@@ -161,7 +164,7 @@ class RepartitionTest {
                 .asString()
                 .contains("ringfence unfreeze");
         assertThat(done(host.entities(Stock.class).state("a0", TIMEOUT))).isEqualTo(1);
-        await(() -> assertThat(online(Exit.OK, "partitions")).contains("the group is frozen"));
+        awaitFrozen(true);
 
         online(Exit.OK, "unfreeze");
         order();
@@ -314,6 +317,14 @@ class RepartitionTest {
 
     private void awaitReadModel() {
         await(() -> assertThat(model.events()).containsExactlyInAnyOrderElementsOf(expected));
+    }
+
+    /** The commands see a freeze with the next report of a node. */
+    private void awaitFrozen(boolean frozen) {
+        await(
+                () ->
+                        assertThat(online(Exit.OK, "partitions").contains("the group is frozen"))
+                                .isEqualTo(frozen));
     }
 
     private void awaitListed(String text) {
