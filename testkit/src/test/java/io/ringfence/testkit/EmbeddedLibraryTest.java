@@ -26,8 +26,9 @@ class EmbeddedLibraryTest {
         try {
             String path = Files.readString(Path.of("target/runtime.classpath")).strip();
             List<URL> jars = new ArrayList<>();
-            for (String jar : path.split(File.pathSeparator, -1))
+            for (String jar : path.split(File.pathSeparator, -1)) {
                 jars.add(Path.of(jar).toUri().toURL());
+            }
             return new URLClassLoader(
                     jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
         } catch (IOException e) {

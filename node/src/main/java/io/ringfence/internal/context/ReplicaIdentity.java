@@ -3,7 +3,7 @@ package io.ringfence.internal.context;
 import akka.actor.Address;
 import akka.cluster.Member;
 import akka.cluster.UniqueAddress;
-import io.ringfence.GroupHandle;
+import io.ringfence.api.GroupClient;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.identity.GroupIdentity;
@@ -92,7 +92,7 @@ public final class ReplicaIdentity {
     private volatile boolean read;
 
     /** A handle that the application has wrapped has no identity. */
-    public static ReplicaIdentity of(GroupHandle<?, ?> handle) {
+    public static ReplicaIdentity of(GroupClient<?, ?> handle) {
         return handle instanceof Holder own ? own.identity() : new ReplicaIdentity();
     }
 
