@@ -115,6 +115,15 @@
                 <plugins>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <!-- No other module runs meanwhile. In this order the longest class, CorpusTest, starts early. -->
+                            <forkCount>2</forkCount>
+                            <runOrder>alphabetical</runOrder>
+                        </configuration>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-dependency-plugin</artifactId>
                         <executions>
                             <execution>

@@ -23,12 +23,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All groups of a node are restored into one directory, and none starts empty by mistake. */
 @Tag("ci")
+@Order(1)
 class RestoreGroupsTest {
     private static final Group<?, ?, ?> SHOP =
             Group.of("shop", new Stock()).withPartitions(2).withVoters("r1");

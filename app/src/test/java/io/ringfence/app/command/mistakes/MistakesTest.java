@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * operator types and reads.
  */
 @Tag("ci")
+@Order(1)
 class MistakesTest {
     private static final String REPEAT =
             "mvn test -pl app -am -Dtest=MistakesTest -Dsurefire.failIfNoSpecifiedTests=false";
