@@ -20,7 +20,12 @@ enum Mistake {
     WRONG_VOTERS("restored with|voters", RESTORE, REPARTITION),
     OLD_DIRECTORY("has data|belongs to|advisory lock", RESTORE, REPARTITION),
     OLD_DATABASE("has data|advisory lock", RESTORE, REPARTITION),
-    NEIGHBOURS_DIRECTORY("has data|belongs to|has its journal in|no backup", RESTORE, REPARTITION),
+    /** The node's own directory then lacks the backup. */
+    NEIGHBOURS_DIRECTORY(
+            "has data|belongs to|has its journal in|no backup|no data of the group|"
+                    + Mistake.UNFINISHED,
+            RESTORE,
+            REPARTITION),
     STARTED_TOO_EARLY("has data|no backup", RESTORE, REPARTITION),
     GROUP_FORGOTTEN("no data of the group", RESTORE, REPARTITION),
     NODE_SKIPPED("no backup|" + Mistake.UNFINISHED, RESTORE, REPARTITION, RECOVERY),
