@@ -10,6 +10,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.ClientActor;
+import io.ringfence.api.internal.client.KnownGroups;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.api.internal.wire.ClientWire;
@@ -78,6 +79,10 @@ final class HostingMember implements AutoCloseable {
 
     String address() {
         return Cluster.get(kit.system()).selfMember().address().toString();
+    }
+
+    KnownGroups knownGroups() {
+        return KnownGroups.of(kit.system());
     }
 
     /** The service's next handshake. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which gateway a service uses when the nodes of two groups of one name respond. */
 class ReplacedGroupTest {
@@ -58,6 +59,37 @@ class ReplacedGroupTest {
         ClientWire.Claim partition = claim("g", "0/a");
         service.tell(connected(first, true, List.of(claim("table", "0/t"), partition)));
         service.tell(connected(second, false, List.of(claim("table", "5000000/u"), partition)));
+
+        assertThat(ask(second, LATE)).isInstanceOf(Outcome.Done.class);
+    }
+
+    /** Otherwise a courier would deliver the messages of the earlier group to the later one. */
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"5000000/u", "5000000/"})
+    void aNodeWithAPlacementTableUsesNoPartitionOfALaterTable(String later) {
+        member.knownGroups().ownTable("table", GroupIdentity.parse("0/t"));
+        service.tell(connected(first, false, List.of(claim("table", "0/t"), claim("g", "0/a"))));
+        service.tell(
+                connected(second, true, List.of(claim("table", later), claim("g", "5000000/b"))));
+
+        assertThat(ask(first, LATE)).isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
+    void aNodeWithAPlacementTableFollowsARecoveredPartitionOfThatTable() {
+        ClientWire.Claim table = claim("table", "0/t");
+        member.knownGroups().ownTable("table", table.identity());
+        service.tell(connected(first, true, List.of(table, claim("g", "0/a"))));
+        service.tell(connected(second, false, List.of(table, claim("g", "5000000/b"))));
+
+        assertThat(ask(second, LATE)).isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
+    void aServiceFollowsALaterPartitionWhoseTableIsStillPending() {
+        service.tell(connected(first, true, List.of(claim("table", "0/t"), claim("g", "0/a"))));
+        List<ClientWire.Claim> later = List.of(claim("table", "5000000/"), claim("g", "5000000/b"));
+        service.tell(connected(second, false, later));
 
         assertThat(ask(second, LATE)).isInstanceOf(Outcome.Done.class);
     }

@@ -160,8 +160,7 @@ public final class ReplicaIdentity {
         if (!verdict.permits()) return Optional.empty();
         ClientWire.Claim claim = new ClientWire.Claim(group, own.orElseThrow());
         Optional<ClientWire.Claim> ofTable =
-                table().map(t -> new ClientWire.Claim(t.group(), t.identity().own().orElseThrow()))
-                        .filter(each -> each.identity().isFinal());
+                table().map(t -> new ClientWire.Claim(t.group(), t.identity().own().orElseThrow()));
         return Optional.of(ofTable.map(first -> List.of(first, claim)).orElse(List.of(claim)));
     }
 

@@ -130,9 +130,12 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
         identity.await(
                 role,
                 now -> {
-                    // A node's clients outlive a partition's replica, so they need a final
-                    // identity.
-                    if (role.table().isEmpty() || now.isFinal()) known.own(group, now);
+                    if (role.isTable()) {
+                        known.ownTable(group, now);
+                    } else if (role.table().isEmpty() || now.isFinal()) {
+                        // The clients outlive a partition's replica, so they need a final identity.
+                        known.own(group, now);
+                    }
                     actor.tell(new Read(group));
                 });
         actor.tell(new Started(group, identity));

@@ -5,6 +5,7 @@ import akka.actor.typed.Extension;
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.wire.ClientWire;
 import io.ringfence.protocol.identity.GroupIdentity;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +16,14 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Which group each name means to the clients of one actor system. They move on to a group that was
- * restored or recovered later, and to no other (ADR 0077). Thread-safe.
+ * restored or recovered later, and to no other (ADR 0077). On a node with a placement table they
+ * stay with that table, because they also carry the messages of its partitions. Thread-safe.
  */
 public final class KnownGroups implements Extension {
     private static final FactoryId<KnownGroups> ID = new FactoryId<>(system -> new KnownGroups());
 
     private final Map<String, GroupIdentity> known = new ConcurrentHashMap<>();
+    private final Map<String, GroupIdentity> ownTables = new HashMap<>();
     private final Set<String> awaited = new HashSet<>();
     private final AtomicLong revision = new AtomicLong();
 
@@ -53,9 +56,26 @@ public final class KnownGroups implements Extension {
         if (news) put(group, identity);
     }
 
+    /** Like {@link #own}, for a placement table. */
+    public synchronized void ownTable(String group, GroupIdentity identity) {
+        own(group, identity);
+        if (!identity.isFinal()) return;
+        ownTables.put(group, identity);
+        revision.incrementAndGet();
+    }
+
     /** Learns from what a node says of itself, and returns why the clients must not use it. */
     synchronized Optional<String> refusal(List<ClientWire.Claim> claims) {
-        for (ClientWire.Claim claim : claims) {
+        for (int i = 0; i < claims.size(); i++) {
+            ClientWire.Claim claim = claims.get(i);
+            GroupIdentity table = ownTables.getOrDefault(claim.group(), GroupIdentity.NONE);
+            if (claim.identity().isStrangerTo(table)) {
+                return Optional.of(
+                        "a node belongs to another group named %s (%s) than this node (%s)"
+                                .formatted(claim.group(), claim.identity(), table));
+            }
+            // A partition serves also while its placement table is being recovered.
+            if (i < claims.size() - 1 && !claim.identity().isFinal()) continue;
             Optional<String> refusal = refusal(claim.group(), claim.identity());
             if (refusal.isPresent()) return refusal;
         }
