@@ -129,7 +129,7 @@ public final class DataDirectory implements AutoCloseable {
                 directory,
                 List.of(group, groupOf(directory)),
                 replica,
-                "name it with --replica",
+                "correct --replica or --data-dir, or give each replica a directory of its own",
                 FORMAT);
     }
 
