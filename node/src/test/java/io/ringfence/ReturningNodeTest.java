@@ -4,13 +4,23 @@ import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.CoordinatedShutdown;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.internal.context.ReplicaIdentity;
+import io.ringfence.internal.membership.GroupNodes;
+import io.ringfence.internal.message.ReplicaMessage;
+import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.internal.replica.StoppedReplica;
+import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.Roster;
+import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /** The nodes of two groups of one name meet in one cluster. */
 class ReturningNodeTest {
     private static final Duration BRIEFLY = Duration.ofMillis(300);
+    private static final long HIGH_TERM = 9_000_000;
 
     /** The disk of the only voter r1, which has counted to 1. */
     private static Disk ofEarlierGroup;
@@ -120,6 +131,39 @@ class ReturningNodeTest {
         lost.forEach(node -> node.join(later));
         for (TestNode node : lost) assertThat(whyStopped(node)).contains("an earlier group");
         assertThat(later.done("10")).isEqualTo(21);
+    }
+
+    /** A leader may send to a node before it knows which group that node belongs to. */
+    @Test
+    void aReplicaTakesNoTermFromALeaderThatIsNotKnownToBeOfItsGroup() {
+        TestNode other = start("n1", Disk.empty(), "n1");
+        assertThat(other.join(other).done("50")).isEqualTo(50);
+        TestNode node = start("r1", ofEarlierGroup.copy(), "r1");
+        node.await(() -> assertThat(ReplicaIdentity.of(node.group()).own()).isPresent());
+        assertThat(termAfterVoteRequest(other, node)).as("before the join").isLessThan(HIGH_TERM);
+
+        node.join(other);
+        awaitNamed(node, "belongs to another group named counter");
+        assertThat(termAfterVoteRequest(other, node)).as("of a stranger").isLessThan(HIGH_TERM);
+    }
+
+    private static long termAfterVoteRequest(TestNode from, TestNode to) {
+        ActorRefResolver resolver = ActorRefResolver.get(to.system());
+        ActorRef<ReplicaMessage> replica =
+                resolver.resolveActorRef(pathOf(to) + GroupNodes.REPLICA);
+        Message vote =
+                new Message.RequestVote(
+                        Term.of(HIGH_TERM),
+                        new LeaderId(ReplicaId.of("r1"), "stranger"),
+                        Roster.of("counter", "r1"));
+        replica.tell(new ReplicaMessage.Deliver(resolver.resolveActorRef(pathOf(from)), vote));
+        TestProbe<ReplicaView> views = TestProbe.create(to.system());
+        replica.tell(new ReplicaMessage.GetView(views.ref()));
+        return views.receiveMessage(TestMember.TIMEOUT).state().term().value();
+    }
+
+    private static String pathOf(TestNode node) {
+        return GroupNodes.pathOf(node.system().address().toString(), "counter");
     }
 
     private TestNode start(String replica, Disk disk, String... voters) {

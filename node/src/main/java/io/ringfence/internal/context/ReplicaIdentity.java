@@ -55,6 +55,13 @@ public final class ReplicaIdentity {
             return strangers.contains(member.uniqueAddress());
         }
 
+        private boolean hasStrangerAt(Address address) {
+            for (UniqueAddress stranger : present) {
+                if (stranger.address().equals(address)) return true;
+            }
+            return false;
+        }
+
         public boolean isStarting(Member member) {
             return starting.contains(member.uniqueAddress());
         }
@@ -148,11 +155,16 @@ public final class ReplicaIdentity {
 
     /** Whether the leader at that address, which serves in that epoch, is of another group. */
     public boolean isForeign(Address leader, Term epoch) {
-        if (!own.orElse(GroupIdentity.NONE).mayBeLedIn(epoch)) return true;
-        for (UniqueAddress stranger : verdict.present()) {
-            if (stranger.address().equals(leader)) return true;
-        }
-        return false;
+        return !own.orElse(GroupIdentity.NONE).mayBeLedIn(epoch) || verdict.hasStrangerAt(leader);
+    }
+
+    /**
+     * Whether the leader and the replica here may exchange messages with that address. Any message
+     * would pass on its term, by which clients tell the groups apart.
+     */
+    public boolean mayTalkTo(Address other) {
+        Verdict now = verdict;
+        return !other.hasGlobalScope() || (now.permits() && !now.hasStrangerAt(other));
     }
 
     /** What this node says of itself to services; empty while it must not serve them. */

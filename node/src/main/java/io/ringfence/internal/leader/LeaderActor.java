@@ -279,8 +279,15 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
                 && ReachabilityState.of(getContext().getSystem()).isFoundingHeld()) return;
         ReplicaMessage.Deliver envelope =
                 new ReplicaMessage.Deliver(getContext().getSelf(), message);
-        if (to.equals(shared.replica())) localReplica.tell(envelope);
-        else groupNodes.node(to).ifPresent(node -> node.replica().tell(envelope));
+        if (to.equals(shared.replica())) {
+            localReplica.tell(envelope);
+            return;
+        }
+        groupNodes
+                .node(to)
+                .map(GroupNodes.Node::replica)
+                .filter(replica -> shared.identity().mayTalkTo(replica.path().address()))
+                .ifPresent(replica -> replica.tell(envelope));
     }
 
     private void answerRead(LeaderAction.AllowRead a) {

@@ -108,6 +108,9 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     /** The state with all events that are being written. */
     private ReplicaState written;
 
+    /** Came before the identities were compared. Its leader would repeat it only much later. */
+    private Optional<Deliver> deferred = Optional.empty();
+
     private final KnownLeaders knownLeaders = new KnownLeaders();
     private final ReplicaMetrics metrics;
 
@@ -246,6 +249,10 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     /** All messages are from one leader, and share a single write. */
     private Effect<Event, ReplicaState> onDeliver(ReplicaState state, List<Deliver> deliveries) {
         Deliver first = deliveries.get(0);
+        if (!shared.identity().mayTalkTo(first.leader().path().address())) {
+            if (!shared.identity().verdict().compared()) deferred = Optional.of(first);
+            return Effect().none();
+        }
         if (first.message() instanceof Message.FromLeader m) {
             knownLeaders.remember(m.leader(), first.leader());
         }
@@ -280,6 +287,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     private Effect<Event, ReplicaState> onWake(ReplicaState state) {
         ticks.afterTick(rules.isIdle(volatileState));
+        deferred.ifPresent(context.getSelf()::tell);
+        deferred = Optional.empty();
         changes.trim();
         heap.onTick(state, !applier.isReadyForSnapshot() || volatileState.transfer().isPresent());
         removalDetector
