@@ -95,7 +95,11 @@ record Run(Scenario scenario, Random random, Site site, Operator operator, Custo
         List<String> machines = scenario.after().nodes();
         Optional<Layout> layout =
                 advice.layout(refusal.node().layout)
-                        .filter(advised -> machines.containsAll(advised.nodes()));
+                        .filter(advised -> machines.containsAll(advised.nodes()))
+                        // A sole voter serves whichever backup it was given: see Mistake.fits.
+                        .filter(
+                                advised ->
+                                        advised.nodes().size() > 1 || !has(Mistake.WRONG_BACKUP));
         if (layout.isPresent()) {
             stop(List.of(refusal.node()));
             refusal.node().layout = layout.get();
