@@ -46,7 +46,7 @@ public final class ReplicaIdentity {
         static final Verdict OPEN =
                 new Verdict(false, Set.of(), Set.of(), Set.of(), Optional.empty(), List.of());
 
-        /** Whether the replica may respond to leaders, and its node to services. */
+        /** Whether this node may take part in its group, and serve clients. */
         public boolean permits() {
             return compared && superseded.isEmpty();
         }
