@@ -40,6 +40,7 @@ final class FlatRecord {
     private static final int DIGITS_MAX = 18;
 
     private static final byte[] TRUE = utf8("true");
+    private static final byte[] FALSE = utf8("false");
 
     /**
      * @param label the name with its quotes and its colon
@@ -91,6 +92,31 @@ final class FlatRecord {
         return components.size() == types.length && constructor.trySetAccessible()
                 ? new FlatRecord(name, components, constructor)
                 : null;
+    }
+
+    /** Whether a component may have that type, or its primitive type. */
+    static boolean isScalar(Class<?> type) {
+        return BLANKS.containsKey(unboxed(type));
+    }
+
+    private static Class<?> unboxed(Class<?> type) {
+        if (type == Long.class) return long.class;
+        if (type == Integer.class) return int.class;
+        return type == Boolean.class ? boolean.class : type;
+    }
+
+    /** Writes a value of a {@link #isScalar} type by itself. */
+    static byte[] writeScalar(Object value) {
+        if (!(value instanceof String text)) return utf8(value.toString());
+        return isPlain(text) ? utf8("\"".concat(text).concat("\"")) : null;
+    }
+
+    /** Reads a value of a {@link #isScalar} type by itself. */
+    static Object readScalar(byte[] json, Class<?> type) {
+        if (type == Boolean.class && Arrays.equals(json, FALSE)) return false;
+        Object[] value = new Object[1];
+        int end = read(json, 0, new Component(null, null, unboxed(type), 0), value);
+        return end == json.length ? value[0] : null;
     }
 
     /** Whether Jackson writes the text without an escape. */

@@ -12,15 +12,20 @@ import java.util.stream.Stream;
 
 /**
  * The {@link FlatRecord}s among the values of a declared type, which is a record or a sealed
- * interface. An annotation may change the JSON in any way, so a type with one is left to Jackson.
+ * interface, or the type of a component. An annotation may change the JSON in any way, so a type
+ * with one is left to Jackson.
  */
 final class FlatRecords {
-    static final FlatRecords NONE = new FlatRecords(Map.of());
+    static final FlatRecords NONE = new FlatRecords(Map.of(), null);
 
     private final Map<Class<?>, FlatRecord> byClass;
     private final FlatRecord[] all;
 
-    private FlatRecords(Map<Class<?>, FlatRecord> byClass) {
+    /** The declared type if it is a text, an integer or a boolean; otherwise null. */
+    private final Class<?> scalar;
+
+    private FlatRecords(Map<Class<?>, FlatRecord> byClass, Class<?> scalar) {
+        this.scalar = scalar;
         this.byClass = byClass;
         this.all = byClass.values().toArray(FlatRecord[]::new);
     }
@@ -29,6 +34,7 @@ final class FlatRecords {
      * @param mapper of the current data format, without modules of the user
      */
     static FlatRecords of(Class<?> declared, ObjectMapper mapper) {
+        if (FlatRecord.isScalar(declared)) return new FlatRecords(Map.of(), declared);
         if (!declared.isRecord() && !declared.isSealed()) return NONE;
         List<Class<?>> types = withSubtypes(declared).distinct().toList();
         boolean unique =
@@ -53,7 +59,7 @@ final class FlatRecords {
             // Jackson reports the same problem for the value that has it.
             return NONE;
         }
-        return new FlatRecords(byClass);
+        return new FlatRecords(byClass, null);
     }
 
     private static Stream<Class<?>> withSubtypes(Class<?> type) {
@@ -76,12 +82,15 @@ final class FlatRecords {
 
     /** Null if Jackson has to write the value. */
     byte[] write(Object value) {
-        FlatRecord flat = value == null ? null : byClass.get(value.getClass());
+        if (value == null) return null;
+        if (value.getClass() == scalar) return FlatRecord.writeScalar(value);
+        FlatRecord flat = byClass.get(value.getClass());
         return flat == null ? null : flat.write(value);
     }
 
     /** Null if Jackson has to read the text. */
     Object read(byte[] json) {
+        if (scalar != null) return FlatRecord.readScalar(json, scalar);
         for (FlatRecord each : all) {
             if (each.starts(json)) return each.read(json);
         }

@@ -120,6 +120,27 @@ class FlatRecordsTest {
     }
 
     @Test
+    void textsNumbersAndBooleansHaveJacksonsResultsToo() throws IOException {
+        int read = 0;
+        for (int i = 0; i < 5_000; i++) {
+            for (Object value :
+                    List.<Object>of("" + text(), number(), (int) number(), i % 2 == 0)) {
+                FlatRecords flat = FlatRecords.of(value.getClass(), JACKSON);
+                byte[] expected = JACKSON.writeValueAsBytes(value);
+                byte[] direct = flat.write(value);
+                if (direct != null) assertThat(direct).isEqualTo(expected);
+                String json = damaged(new String(expected, StandardCharsets.UTF_8));
+                byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
+                Object found = flat.read(bytes);
+                if (found == null) continue;
+                assertThat(found).as(json).isEqualTo(JACKSON.readValue(bytes, value.getClass()));
+                read++;
+            }
+        }
+        assertThat(read).isGreaterThan(1_000);
+    }
+
+    @Test
     void anAnnotatedRecordIsLeftToJackson() {
         assertThat(FlatRecords.of(Renamed.class, JACKSON).write(new Renamed("a"))).isNull();
         assertThat(
