@@ -182,7 +182,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         return newReceiveBuilder()
                 .onMessage(Answered.class, m -> decide(m.answer()))
                 .onMessage(Results.class, this::onResults)
-                .onMessage(LeaderMessage.Turn.class, m -> decide(pacing.onTurn()))
+                .onMessage(LeaderMessage.Turn.class, m -> decide(pacing.onTurn(state)))
                 .onMessage(LeaderMessage.EntitiesLoaded.class, m -> onEntitiesLoaded())
                 .onMessage(Request.class, this::onRequest)
                 .onMessage(QueryAnswered.class, this::onQueryAnswered)

@@ -2,24 +2,28 @@ package io.ringfence.internal.leader;
 
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.leader.Progress;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One leader's part in the {@link Turns} of its node. A turn lasts until its entries are committed.
+ * One leader's part in the {@link Turns} of its node. A turn lasts until its entries are committed,
+ * and until the other replicas have them too, unless one of them was behind already.
  */
 final class Pacing {
     private enum Place {
         NONE,
         WAITING,
-        RUNNING
+        RUNNING,
+        COMMITTED
     }
 
     private final Turns turns;
     private final Runnable tellTurn;
     private Place place = Place.NONE;
+    private boolean awaitsAll;
 
     Pacing(Turns turns, Runnable tellTurn) {
         this.turns = turns;
@@ -34,7 +38,7 @@ final class Pacing {
                 || !turns.isNeeded(tellTurn)
                 || LeaderRules.holdsRequests(state)) return requests;
         if (place == Place.NONE && isCommitted(state) && turns.tryStart(tellTurn)) {
-            place = Place.RUNNING;
+            start(state);
             return requests;
         }
         List<Message> held = new ArrayList<>(List.of(new Local.Hold()));
@@ -43,19 +47,28 @@ final class Pacing {
     }
 
     /** The message for the rules when the turn has come. */
-    Message onTurn() {
-        if (place == Place.WAITING) place = Place.RUNNING;
+    Message onTurn(LeaderState state) {
+        if (place == Place.WAITING) start(state);
         return new Local.Release();
     }
 
-    void afterStep(LeaderState state) {
+    private void start(LeaderState state) {
+        place = Place.RUNNING;
+        awaitsAll = !hasAppendsInFlight(state);
+    }
 
+    void afterStep(LeaderState state) {
         boolean holds = LeaderRules.holdsRequests(state);
-        if (place == Place.RUNNING ? isDone(state) : !holds) leave();
-        if (place == Place.NONE && holds && isCommitted(state)) {
-            place = Place.WAITING;
-            turns.await(tellTurn);
+        if (place == Place.RUNNING && isDone(state)) {
+            place = Place.COMMITTED;
+            turns.committed(tellTurn);
         }
+        boolean over =
+                place == Place.COMMITTED
+                        && !(awaitsAll && hasAppendsInFlight(state) && turns.isRunning(tellTurn));
+        if (over || (place == Place.WAITING && !holds)) leave();
+        if (place == Place.NONE && holds && isCommitted(state)) place = Place.WAITING;
+        if (place == Place.WAITING) turns.await(tellTurn);
     }
 
     void leave() {
@@ -65,6 +78,14 @@ final class Pacing {
 
     private static boolean isDone(LeaderState state) {
         return isCommitted(state) && !LeaderRules.awaitsRead(state);
+    }
+
+    private static boolean hasAppendsInFlight(LeaderState state) {
+        if (state.replication().isEmpty()) return false;
+        for (Progress p : state.replication().get().progress().values()) {
+            if (!p.inFlight().isEmpty()) return true;
+        }
+        return false;
     }
 
     private static boolean isCommitted(LeaderState state) {

@@ -21,8 +21,16 @@ import java.util.function.LongSupplier;
  * carries many entries (ADR 0068). A leader is known by what tells it of its turn. Thread-safe.
  */
 final class Turns implements Extension {
-    /** After this time a turn no longer keeps others waiting. */
+    /** After this time at the latest, a turn no longer keeps others waiting. */
     static final long TURN_MILLIS_MAX = DeferredRequests.HELD_MILLIS_MAX;
+
+    /** A turn also stops counting after this many times the usual time of a commit. */
+    private static final int USUAL_TURNS_MAX = 4;
+
+    private static final long TURN_MILLIS_MIN = 10;
+
+    /** The weight of one turn in the usual time. */
+    private static final double WEIGHT = 0.1;
 
     /** How often the node decides whether it is crowded. */
     static final long SAMPLE_MILLIS = 250;
@@ -31,6 +39,8 @@ final class Turns implements Extension {
     private static final double CROWDED_UNTIL_LOAD = 0.7;
     private static final FactoryId<Turns> ID = new FactoryId<>(system -> ofThisJvm());
 
+    private record Turn(long startMillis, long endMillis, boolean committed) {}
+
     private final int atOnce;
     private final DoubleSupplier cpuLoad;
     private final LongSupplier clock;
@@ -38,12 +48,12 @@ final class Turns implements Extension {
     /** The leaders that have had commands since the last sample. */
     private final Set<Runnable> busy = new HashSet<>();
 
-    /** When each current turn started. */
-    private final Map<Runnable, Long> running = new HashMap<>();
+    private final Map<Runnable, Turn> running = new HashMap<>();
 
     private final Set<Runnable> waiting = new LinkedHashSet<>();
     private long nextSampleMillis = Long.MIN_VALUE;
     private boolean crowded;
+    private double usualMillis = (double) TURN_MILLIS_MAX / USUAL_TURNS_MAX;
 
     /**
      * @param atOnce how many leaders may have a turn at a time
@@ -62,7 +72,7 @@ final class Turns implements Extension {
 
     private static Turns ofThisJvm() {
         return new Turns(
-                Math.max(2, Runtime.getRuntime().availableProcessors() / 2),
+                Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
                 () ->
                         ManagementFactory.getOperatingSystemMXBean()
                                         instanceof OperatingSystemMXBean os
@@ -76,7 +86,6 @@ final class Turns implements Extension {
         busy.add(leader);
         long nowMillis = clock.getAsLong();
         if (nowMillis >= nextSampleMillis) {
-
             crowded =
                     busy.size() > atOnce
                             && cpuLoad.getAsDouble()
@@ -91,14 +100,36 @@ final class Turns implements Extension {
     synchronized boolean tryStart(Runnable leader) {
         startNext();
         if (running.size() >= atOnce) return false;
-        running.put(leader, clock.getAsLong());
+        running.put(leader, turnFrom(clock.getAsLong()));
         return true;
     }
 
-    /** The leader is told when its turn starts. */
-    synchronized void await(Runnable leader) {
-        waiting.add(leader);
+    private Turn turnFrom(long nowMillis) {
+        long millis = Math.max(TURN_MILLIS_MIN, Math.round(USUAL_TURNS_MAX * usualMillis));
+        return new Turn(nowMillis, nowMillis + Math.min(millis, TURN_MILLIS_MAX), false);
+    }
+
+    /** The leader's entries are committed. Its turn lasts at most as long again. */
+    synchronized void committed(Runnable leader) {
         startNext();
+        Turn turn = running.get(leader);
+        if (turn == null) return;
+        long nowMillis = clock.getAsLong();
+        long tookMillis = nowMillis - turn.startMillis();
+        usualMillis += WEIGHT * (tookMillis - usualMillis);
+        running.put(leader, new Turn(turn.startMillis(), nowMillis + tookMillis + 1, true));
+    }
+
+    /** The leader is told when its turn starts. It calls this at each step, as time passes. */
+    synchronized void await(Runnable leader) {
+        if (!running.containsKey(leader)) waiting.add(leader);
+        startNext();
+    }
+
+    /** Whether the leader's turn still keeps others waiting. */
+    synchronized boolean isRunning(Runnable leader) {
+        startNext();
+        return running.containsKey(leader);
     }
 
     /** Ends the leader's turn, or its wait. */
@@ -110,13 +141,19 @@ final class Turns implements Extension {
 
     private void startNext() {
         long nowMillis = clock.getAsLong();
-        running.values().removeIf(since -> nowMillis - since >= TURN_MILLIS_MAX);
-
+        for (Iterator<Turn> all = running.values().iterator(); all.hasNext(); ) {
+            Turn turn = all.next();
+            if (nowMillis < turn.endMillis()) continue;
+            all.remove();
+            // One slow group must hardly raise the usual time, but all may have become slower.
+            if (!turn.committed())
+                usualMillis = Math.min(usualMillis * (1 + WEIGHT) + 1, TURN_MILLIS_MAX);
+        }
         for (Iterator<Runnable> next = waiting.iterator();
                 next.hasNext() && running.size() < atOnce; ) {
             Runnable leader = next.next();
             next.remove();
-            running.put(leader, nowMillis);
+            running.put(leader, turnFrom(nowMillis));
             leader.run();
         }
     }

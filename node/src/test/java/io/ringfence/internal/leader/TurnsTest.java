@@ -62,6 +62,36 @@ class TurnsTest {
     }
 
     @Test
+    void aTurnCountsForFourTimesTheUsualCommit() {
+        for (int i = 0; i < 100; i++) {
+            turns.tryStart(a);
+            nowMillis += 5;
+            turns.committed(a);
+            turns.leave(a);
+        }
+        List.of(a, b).forEach(turns::tryStart);
+
+        nowMillis += 19;
+        turns.await(c);
+        assertThat(told).isEmpty();
+        nowMillis += 1;
+        turns.await(c);
+        assertThat(told).containsExactly("c");
+    }
+
+    @Test
+    void theLastReplicaIsAwaitedAsLongAsTheCommitHasTaken() {
+        turns.tryStart(a);
+        nowMillis += 7;
+        turns.committed(a);
+
+        nowMillis += 7;
+        assertThat(turns.isRunning(a)).isTrue();
+        nowMillis += 1;
+        assertThat(turns.isRunning(a)).isFalse();
+    }
+
+    @Test
     void slowLeadersDoNotKeepTheOthersWaiting() {
         List.of(a, b).forEach(turns::tryStart);
         nowMillis += Turns.TURN_MILLIS_MAX;

@@ -384,7 +384,9 @@ final class LeaderReplication {
         } else if (now - p.sentAtMillis() >= settings.heartbeatMillis()
                 || LeaderLogLimit.isPollDue(step, p)) {
             LeaderAppends.heartbeat(step, p);
-        } else if (p.lacks(step.replication().commitIndex())) {
+        } else if (p.lacks(step.replication().commitIndex())
+                && !LeaderCommands.holdsRequests(step.state())) {
+            // Otherwise the append of the requests that are held carries it.
             LeaderAppends.sendCommitIndex(step, p);
         }
     }

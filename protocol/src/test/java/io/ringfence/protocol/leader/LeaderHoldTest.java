@@ -34,6 +34,15 @@ class LeaderHoldTest {
     }
 
     @Test
+    void theAppendOfTheHeldCommandsCarriesTheCommitIndex() {
+        group.submit("a").commit();
+
+        hold().submit("b").leader.after(1);
+
+        assertThat(group.leader.actions(LeaderAction.Send.class)).isEmpty();
+    }
+
+    @Test
     void aTimerFiresWhileCommandsAreHeld() {
         group.submit("schedule t 100");
 
