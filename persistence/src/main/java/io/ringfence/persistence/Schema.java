@@ -15,14 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates, upgrades and validates the journal's tables. */
 public final class Schema {
+    private static final Logger LOG = LoggerFactory.getLogger(Schema.class);
     private static final int VERSION = 3;
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(60);
 
     /** How long another node may take to create the tables. */
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Autovacuum gives way after a second. An administrator's {@code VACUUM} does not. */
+    private static final Duration TUNING_WAIT = Duration.ofMillis(1_500);
 
     /** The advisory lock for schema changes: the first eight bytes of "ringfence". */
     private static final long LOCK = 0x72696e6766656e63L;
@@ -133,7 +139,8 @@ public final class Schema {
 
     /**
      * Makes cleaning up cheap and even (ADR 0012). It needs no new version, which earlier releases
-     * would reject. A table with options, or with another owner, is its administrator's.
+     * would reject. A table with options, or with another owner, is its administrator's. Tuning is
+     * optional, so no failure of it stops the start.
      */
     private static void tuneJournal(Statement statement) throws SQLException {
         try (ResultSet untuned =
@@ -142,10 +149,16 @@ public final class Schema {
                                 + " reloptions IS NULL AND pg_has_role(relowner, 'USAGE')")) {
             if (!untuned.next()) return;
         }
-        statement.execute(
-                "ALTER TABLE event_journal SET (toast_tuple_target = 8160,"
-                    + " autovacuum_vacuum_scale_factor = 0.02, autovacuum_analyze_scale_factor ="
-                    + " 5)");
+        statement.execute("SAVEPOINT tuning; SET LOCAL lock_timeout = " + TUNING_WAIT.toMillis());
+        try {
+            statement.execute(
+                    "ALTER TABLE event_journal SET (toast_tuple_target = 8160,"
+                            + " autovacuum_vacuum_scale_factor = 0.02,"
+                            + " autovacuum_analyze_scale_factor = 5)");
+        } catch (SQLException e) {
+            statement.execute("ROLLBACK TO SAVEPOINT tuning");
+            LOG.info("the journal's table is tuned at a later start: {}", e.getMessage());
+        }
     }
 
     /** PostgreSQL empties an unlogged table after a crash. */

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -68,6 +71,28 @@ class SchemaTest {
         SharedServer.run(database, "ALTER TABLE event_journal RESET (fillfactor)");
         Schema.prepare(database);
         assertThat(SharedServer.rows(database, options)).contains("toast_tuple_target=8160");
+    }
+
+    @Test
+    void aRunningVacuumOnlyPostponesTheTuning() throws Exception {
+        String options = "SELECT unnest(reloptions) FROM pg_class WHERE relname = 'event_journal'";
+        Database database = SERVER.fresh();
+        Schema.prepare(database);
+        SharedServer.run(
+                database,
+                "ALTER TABLE event_journal RESET (toast_tuple_target,"
+                        + " autovacuum_vacuum_scale_factor, autovacuum_analyze_scale_factor)");
+        try (Connection vacuum = database.connect(Duration.ofMinutes(1));
+                Statement statement = vacuum.createStatement()) {
+            vacuum.setAutoCommit(false);
+            statement.execute(
+                    "SET idle_in_transaction_session_timeout = 0;"
+                            + " LOCK TABLE event_journal IN SHARE UPDATE EXCLUSIVE MODE");
+
+            Schema.prepare(database);
+
+            assertThat(SharedServer.rows(database, options)).isEmpty();
+        }
     }
 
     @Test
