@@ -28,6 +28,7 @@ import io.ringfence.internal.runtime.NodeRuntime;
 import io.ringfence.internal.runtime.ShutdownSequence;
 import io.ringfence.internal.runtime.StoredGroups;
 import io.ringfence.internal.runtime.Trial;
+import io.ringfence.internal.runtime.UnsafeAccess;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
@@ -115,6 +116,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
             ReplicaSetup<C, R> setup,
             Config given,
             Optional<Function<ReplicaHost<C, R>, NodeProgram>> server) {
+        UnsafeAccess.require();
         this.trial = Trial.of(setup.directory());
         this.metrics = setup.metrics();
         this.observations = setup.observations();
@@ -238,17 +240,14 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
         ReplicaHost<C, R> host = new ReplicaHost<>(setup, settings, Optional.empty());
         try {
             host.runtime.start();
-        } catch (RuntimeException e) {
-            host.release(false);
-            throw e;
-        } catch (InterruptedException e) {
-            host.release(true);
+            host.runner.start();
+        } catch (Throwable e) {
+            host.release(!(e instanceof RuntimeException));
             throw e;
         }
-        host.runner.start();
         try {
             host.requireAccepted();
-        } catch (StartupException | InterruptedException e) {
+        } catch (Throwable e) {
             host.close();
             throw e;
         }

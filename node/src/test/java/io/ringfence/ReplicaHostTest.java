@@ -87,6 +87,26 @@ class ReplicaHostTest {
     }
 
     @Test
+    @Tag("ci")
+    void anErrorDuringTheStartStopsTheDatabaseAndFreesTheDirectory() {
+        Error error = new ExceptionInInitializerError("a class of Akka");
+        var setup =
+                ReplicaSetup.of(Group.of("registry", Suite.machine()).withVoters("r1"), root)
+                        .withOverrides(
+                                ConfigFactory.parseString("ringfence.replica = r1")
+                                        .withFallback(settings()))
+                        .withSystem(
+                                given -> {
+                                    throw error;
+                                });
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(setup::start).isSameAs(error);
+            assertThat(databases(root)).isEmpty();
+        }
+    }
+
+    @Test
     void itReportsItsStatusWhileItStartsAndRejectsRequestsOnceItIsClosed() throws Exception {
         Config hasty = ConfigFactory.parseString("ringfence.status-timeout = 1 ms");
         var counter = start("r1", hasty.withFallback(settings()));

@@ -176,7 +176,7 @@ public final class NodeRuntime {
         shutdown.beginCreation();
         try {
             run = new ActorSystemRun(place, settings, running, host, program);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             shutdown.clearCurrent();
             throw e;
         }
@@ -184,7 +184,7 @@ public final class NodeRuntime {
         try {
             run.startGroups(groups);
             return run;
-        } catch (Exception e) { // Akka throws InterruptedException without declaring it
+        } catch (Throwable e) { // Akka throws InterruptedException without declaring it
             shutdown.clearCurrent();
             run.system().terminate();
             throw e;
