@@ -54,6 +54,19 @@ class ConstructorChecks {
         isAddedAs(Limited("a"))
     }
 
+    class Labelled(val id: String) {
+        val label: String = ("order " + id).also { made = it }
+        companion object { var made = "" }
+    }
+
+    /** From JDK 26 on, the JVM warns when a final field is set. */
+    fun aFinalFieldThatTheConstructorHasGivenItsValueIsNotSetAgain() {
+        val same = readAfter<Labelled>("""{"id":"a","label":"order a"}""", Labelled::class.java)
+        assertThat(same.label).isSameAs(Labelled.made)
+        val other = readAfter<Labelled>("""{"id":"a","label":"stored"}""", Labelled::class.java)
+        assertThat(other.label).isEqualTo("stored")
+    }
+
     data class Scaled(val cents: Int) {
         private constructor(euros: Int, cents: Int) : this(100 * euros + cents) { require(cents > 0) }
         companion object { fun of(euros: Int, cents: Int) = Scaled(euros, cents) }

@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -250,8 +251,23 @@ public final class KotlinClass {
         }
         Object instance = primary == null ? blank.newInstance() : construct(values);
         if (instance instanceof Record) return instance;
-        values.forEach((field, value) -> Fields.set(field, instance, value));
+        values.forEach(
+                (field, value) -> {
+                    if (!isSettled(field, instance, value)) Fields.set(field, instance, value);
+                });
         return instance;
+    }
+
+    /** From JDK 26 on, the JVM warns when a final field is set, so only other values are. */
+    private static boolean isSettled(Field field, Object instance, Object value) {
+        if (!Modifier.isFinal(field.getModifiers())) return false;
+        Object made = Fields.get(field, instance);
+        if (made == value) return true;
+        if (made instanceof Collection<?> some && value instanceof Collection<?> others) {
+            return some.isEmpty() && others.isEmpty();
+        }
+        // The equals of any other class might overlook a field.
+        return (field.getType().isPrimitive() || made instanceof String) && made.equals(value);
     }
 
     private Object construct(Map<Field, Object> values) throws ReflectiveOperationException {
