@@ -272,14 +272,20 @@ tests:
         exp_samples:
           - {labels: '{group="g", replica="r1", severity="ticket"}', value: 1}
 
-  - name: a replica takes no snapshots; a very busy and an idle one are no fault
+  - name: a replica takes no snapshots; a very busy one, and one that skips them, are no fault
     interval: 1m
     input_series:
+      - {series: 'ringfence_log_size_bytes{group="g", replica="r1"}', values: 90x60}
+      - {series: 'ringfence_log_limit_bytes{group="g", replica="r1"}', values: 100x60}
       - {series: 'ringfence_applied_index{group="g", replica="r1"}', values: 0+10000x60}
       - {series: 'ringfence_snapshot_index{group="g", replica="r1"}', values: 0x60}
+      - {series: 'ringfence_log_size_bytes{group="g", replica="r2"}', values: 90x60}
+      - {series: 'ringfence_log_limit_bytes{group="g", replica="r2"}', values: 100x60}
       - {series: 'ringfence_applied_index{group="g", replica="r2"}', values: 500000+900000x60}
       - {series: 'ringfence_snapshot_index{group="g", replica="r2"}', values: 0+900000x60}
-      - {series: 'ringfence_applied_index{group="g", replica="r3"}', values: 50x60}
+      - {series: 'ringfence_log_size_bytes{group="g", replica="r3"}', values: 40x60}
+      - {series: 'ringfence_log_limit_bytes{group="g", replica="r3"}', values: 100x60}
+      - {series: 'ringfence_applied_index{group="g", replica="r3"}', values: 200000+10000x60}
       - {series: 'ringfence_snapshot_index{group="g", replica="r3"}', values: 0x60}
     alert_rule_test:
       - {eval_time: 20m, alertname: RingfenceNoSnapshots, exp_alerts: []}

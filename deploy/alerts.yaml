@@ -60,8 +60,8 @@ groups:
         expr: ringfence_disk_level >= 3
         labels: {severity: page}
         annotations:
-          summary: The entities of {{ $labels.instance }} reject new data. Free or enlarge the disk of that node.
-          manual: docs/operate/memory.md#the-disk-of-entities
+          summary: The disk of {{ $labels.instance }} is full, and its groups reject new data. Free or enlarge that disk.
+          manual: docs/operate/memory.md#the-disk
 
   - name: ringfence-tickets
     rules:
@@ -80,8 +80,8 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: The entities of {{ $labels.instance }} are running out of room. Free or enlarge the disk of that node.
-          manual: docs/operate/memory.md#the-disk-of-entities
+          summary: The disk of {{ $labels.instance }} is running out of room for snapshots. Free or enlarge that disk.
+          manual: docs/operate/memory.md#the-disk
 
       # The leader reports the replica, so this also fires when its target has vanished.
       - alert: RingfenceReplicaDown
@@ -152,16 +152,16 @@ groups:
             the cause that ./ringfence status shows, and run ./ringfence snapshot.
           manual: docs/operate/backup-and-recovery.md#a-snapshot-fails
 
-      # Ten times the default of ringfence.snapshots.every-entries.
+      # A large state skips many snapshots, but takes one before its log has three quarters of its limit.
       - alert: RingfenceNoSnapshots
         expr: |
-          ringfence_applied_index - ringfence_snapshot_index > 100000 and changes(ringfence_snapshot_index[30m]) == 0
+          ringfence_log_size_bytes > 0.8 * ringfence_log_limit_bytes and changes(ringfence_snapshot_index[30m]) == 0
         for: 30m
         labels: {severity: ticket}
         annotations:
           summary: >-
-            The replica {{ $labels.replica }} of {{ $labels.group }} takes no snapshots although writes continue. Run
-            ./ringfence snapshot, and check the settings ringfence.snapshots.
+            The replica {{ $labels.replica }} of {{ $labels.group }} takes no snapshots although its log is nearly full.
+            Run ./ringfence snapshot, and read the log of its node.
           manual: docs/operate/backup-and-recovery.md#snapshots
 
       # Other applications export these gauges too.

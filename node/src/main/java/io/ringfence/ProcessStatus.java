@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param diskBytes the size of that disk
  * @param page the address of its status page; empty when it has none that others can reach
  * @param heap how full its heap is; empty if the node runs an earlier build
- * @param diskLevel how full the disk of its entities is, like {@link HeapStatus#level()}; 0 without
- *     entities
+ * @param diskLevel how full the disk of its embedded database and its entities is, like {@link
+ *     HeapStatus#level()}; 0 without both
  */
 public record ProcessStatus(
         String version,
@@ -67,7 +67,7 @@ public record ProcessStatus(
                 Optional.empty());
     }
 
-    /** Whether the node's groups of entities reject the commands that add data. */
+    /** Whether the node's groups reject the commands that add data. */
     public boolean isDiskFull() {
         return diskLevel >= HeapLevel.FULL.number();
     }
@@ -76,10 +76,6 @@ public record ProcessStatus(
     public Optional<String> diskWarning(String replica) {
         if (diskLevel == HeapLevel.ROOM.number()) return Optional.empty();
         return Optional.of(
-                "the disk of "
-                        + replica
-                        + (isDiskFull()
-                                ? " is full, so its entities take no more data"
-                                : " is running out of room for its entities"));
+                "the disk of " + replica + (isDiskFull() ? " is full" : " is running out of room"));
     }
 }

@@ -162,8 +162,13 @@ class PartitionFaultsTest {
 
     private Outcome<Totals> transfer(int from, int to) {
         Command transfer = new Transfer(hosts.account("a", from), hosts.account("a", to), 1);
+        // A session would wait for the receiver until its timeout.
         Outcome<Totals> outcome =
-                hosts.client("r1").submit(transfer, TIMEOUT).toCompletableFuture().join();
+                hosts.client("r1")
+                        .forKey(hosts.account("a", from), TIMEOUT)
+                        .thenCompose(partition -> partition.submit(transfer, TIMEOUT))
+                        .toCompletableFuture()
+                        .join();
         if (outcome instanceof Outcome.Done<Totals>) transfers++;
         return outcome;
     }

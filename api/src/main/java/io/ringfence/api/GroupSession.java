@@ -26,9 +26,12 @@ public interface GroupSession<C, R> {
      * not be.
      *
      * <p>{@code Rejected(SessionExpired)}: the session was idle for too long, and applies nothing
-     * more. Open another one. {@code Rejected(Overloaded)}: too many commands are outstanding.
-     * Commands may be outstanding together, and are applied in any order. Never completes
-     * exceptionally. Completes one second after {@code within} at the latest.
+     * more. Open another one. A command waits within its timeout while the group is overloaded, for
+     * example by a full outbox, and while the session has too many outstanding commands or replies.
+     * It is {@code Rejected(Overloaded)} shortly before the timeout, and at once if the group is
+     * {@linkplain Rejection#full full}, or if too many bytes wait already. Commands may be
+     * outstanding together, and are applied in any order. Never completes exceptionally. Completes
+     * one second after {@code within} at the latest.
      *
      * @param within at most a day
      */

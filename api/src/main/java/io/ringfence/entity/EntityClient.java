@@ -6,9 +6,12 @@ import akka.stream.javadsl.Source;
 import io.ringfence.api.Change;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
+import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -46,7 +49,8 @@ public interface EntityClient<S, C, R> {
      * across leader changes and moves. The condition is tested on the state right after the
      * command, even if that changed nothing, and then on each later state, as {@link #watch}
      * delivers them. So a retry gets the same result, if the entity still has that state, and
-     * ignores the repeated command. The command's reply is dropped.
+     * ignores the repeated command. The command's reply is dropped: if the entity may refuse the
+     * command by its reply, use {@link #submitAndAwaitWithReply}.
      *
      * <ul>
      *   <li>{@code Done} has the first state that satisfied the condition.
@@ -77,6 +81,29 @@ public interface EntityClient<S, C, R> {
             Predicate<? super S> condition);
 
     /**
+     * Like {@link #submitAndAwait(Object, Duration, Predicate)}, but the condition and the result
+     * also get the command's reply. So a refusal can end the wait at once:
+     *
+     * <pre>{@code
+     * orders.submitAndAwaitWithReply(place, within, (accepted, order) -> !accepted || order.isFinal());
+     * }</pre>
+     */
+    default CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(
+            C command, Duration within, BiPredicate<? super R, ? super S> condition) {
+        return submitAndAwaitWithReply(command, Map.of(), within, condition);
+    }
+
+    /** Like {@link #submitAndAwaitWithReply(Object, Duration, BiPredicate)}, with metadata. */
+    default CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(
+            C command,
+            Map<String, String> metadata,
+            Duration within,
+            BiPredicate<? super R, ? super S> condition) {
+        Rejection none = new Rejection.BadRequest("this client cannot wait with a reply");
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+    }
+
+    /**
      * Waits like {@link #submitAndAwait(Object, Duration, Predicate)}, starting with the current
      * state. {@code Rejected} means that the wait did not start.
      */
@@ -87,7 +114,8 @@ public interface EntityClient<S, C, R> {
      * order. One that does both has two elements with the same entry: the final state, and {@link
      * Entity#empty}. The stream waits while no node can be reached, and completes when the host or
      * the service stops. It fails with {@link io.ringfence.api.WatchEnded} if the key is invalid,
-     * or if it falls behind the changes that the nodes keep.
+     * or if it falls behind the changes that the nodes keep. It reads 256 states ahead of its
+     * consumer.
      */
     Source<Change<S>, NotUsed> watch(String key);
 

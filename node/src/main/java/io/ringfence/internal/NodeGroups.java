@@ -92,6 +92,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -313,6 +314,7 @@ public final class NodeGroups {
         private final GroupTypes types;
         private final Path directory;
         private final GroupContext table;
+        private final Set<GroupEffects> effects = ConcurrentHashMap.newKeySet();
 
         PartitionStarter(GroupTypes types, Path directory, GroupContext table) {
             this.table = table;
@@ -333,6 +335,8 @@ public final class NodeGroups {
             synchronized (NodeGroups.this) {
                 shared = createContext(roster, bound, own, Optional.of(peers), files);
             }
+            effects.add(shared.effects());
+            shared.effects().beside(effects);
             hosted.partitionStarted();
             NamesakesActor.add(system, namesakes, shared, ReplicaIdentity.Role.partitionOf(table));
             LocalGroupHandle<C, R> handle =
@@ -351,6 +355,7 @@ public final class NodeGroups {
 
         @Override
         public CompletionStage<?> stop(RunningReplica<?, ?> replica) {
+            effects.remove(replica.shared().effects());
             hosted.partitionStopped();
             namesakes.tell(new NamesakesActor.Stopped(replica.shared().group()));
             return Patterns.gracefulStop(

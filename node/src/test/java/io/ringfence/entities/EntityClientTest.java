@@ -32,6 +32,7 @@ import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.EntityMessage;
+import io.ringfence.entity.EntityResult;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.client.KindClient;
@@ -50,6 +51,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -227,6 +229,25 @@ class EntityClientTest {
         var wait = orders.submitAndAwait(new Order.Expire("passing", 0), TIMEOUT, any -> true);
         assertThat(done(wait).status()).isEqualTo(Status.PLACED);
         done(orders.await("passing", TIMEOUT, is(Status.EXPIRED)));
+    }
+
+    @Test
+    void aReplyThatRefusesEndsTheWaitAndIsReturned() {
+        move("taken", Status.EXPIRED);
+        BiPredicate<Status, Order.State> over =
+                (reply, order) -> reply != Status.PLACED || order.status() == Status.FILLED;
+
+        assertThat(
+                        done(
+                                orders.submitAndAwaitWithReply(
+                                        new Order.Place("taken", "tea", 1), TIMEOUT, over)))
+                .isEqualTo(new EntityResult<>(Status.EXPIRED, new Order.State(Status.EXPIRED, "")));
+        assertThat(
+                        done(
+                                orders.submitAndAwaitWithReply(
+                                        new Order.Place("free", "tea", 1), TIMEOUT, over)))
+                .isEqualTo(
+                        new EntityResult<>(Status.PLACED, new Order.State(Status.FILLED, "tea")));
     }
 
     @Test

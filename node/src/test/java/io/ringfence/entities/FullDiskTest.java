@@ -9,31 +9,57 @@ import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.entities.Shop.Order;
 import io.ringfence.internal.memory.NodeDisk;
+import io.ringfence.persistence.DataDirectory;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.EmbeddedPostgres;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.message.HeapLevel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group of entities on a node that assumes a full disk. */
+/** A group of entities on a node that assumes a full disk, and whose database is elsewhere. */
 @Tag("ci")
 class FullDiskTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long MIB = 1 << 20;
 
+    private DataDirectory elsewhere;
+    private EmbeddedPostgres server;
+
+    @BeforeEach
+    void startDatabase(@TempDir Path directory) throws InterruptedException {
+        elsewhere = DataDirectory.open(directory, "any", ReplicaId.of("r1"));
+        server = EmbeddedPostgres.start(elsewhere);
+    }
+
+    @AfterEach
+    void stopDatabase() {
+        server.stop();
+        elsewhere.close();
+    }
+
     @Test
     void aNodeWarnsAndThenRejectsNewEntitiesButNotDeletes(@TempDir Path directory)
             throws InterruptedException {
+        Database login = server.database();
         String address = "127.0.0.1:" + TestPorts.free();
         try (var host =
                 ReplicaSetup.of(Shop.group().withVoters("r1"), directory)
+                        .withDatabase(new Database(login.jdbcUrl(), login.user(), login.password()))
                         .withOverrides(TestSettings.REPLICA)
                         .withNode("r1", address)
                         .withSeeds(address)
                         .start()) {
             var orders = host.entities(Order.class);
+            var stock = host.entities(Shop.Stock.class);
+            var update = new Shop.Stock.Add("tea", 1);
+            join(stock.submit(update, TIMEOUT)).orElseThrow();
             assume(host, 60 * MIB, HeapLevel.WARNING);
             TestProbe.create(host.system())
                     .awaitAssert(
@@ -43,14 +69,18 @@ class FullDiskTest {
                                             .contains("are ready", "running out of room"));
             join(orders.submit(new Order.Move("a", Order.Status.PLACED), TIMEOUT)).orElseThrow();
 
-            assume(host, 45 * MIB, HeapLevel.FULL);
+            assume(host, 25 * MIB, HeapLevel.FULL);
             Order.Command another = new Order.Move("b", Order.Status.PLACED);
             assertThat(join(orders.submit(another, TIMEOUT)))
                     .asString()
-                    .contains("r1 is full: the disk of " + directory, "has 45 MiB free");
+                    .contains("r1 is full: the disk of " + directory, "has 25 MiB free");
+            join(stock.submit(update, TIMEOUT)).orElseThrow();
+
+            assume(host, 12 * MIB, HeapLevel.CRITICAL);
+            assertThat(join(stock.submit(update, TIMEOUT))).asString().contains("r1 is full");
             join(orders.submit(new Order.Close("a"), TIMEOUT)).orElseThrow();
 
-            assume(host, 100 * MIB, HeapLevel.ROOM);
+            assume(host, 300 * MIB, HeapLevel.ROOM);
             join(orders.submit(another, TIMEOUT)).orElseThrow();
         }
     }

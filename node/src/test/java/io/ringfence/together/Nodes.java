@@ -15,6 +15,7 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
+import io.ringfence.entities.Shop;
 import io.ringfence.internal.Contexts;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.memory.NodeHeap;
@@ -54,6 +55,10 @@ final class Nodes implements AutoCloseable {
     private final Jobs jobs;
     private final Faults faults;
     private final Group<?, Command, Reply> group;
+    private final Group<?, ?, ?> shop;
+    private final Orders orders = new Orders();
+    private final Disks disks = new Disks();
+    private final List<Path> directories = new ArrayList<>();
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private final List<ReplicaHost<Command, Reply>> hosts = new ArrayList<>();
     private final List<Replica> replicas = new ArrayList<>();
@@ -66,6 +71,7 @@ final class Nodes implements AutoCloseable {
                 Group.of("jobs", jobs)
                         .withPartitions(scenario.partitions())
                         .withVoters(scenario.nodeNames().toArray(String[]::new));
+        this.shop = Shop.group().withVoters(scenario.nodeNames().toArray(String[]::new));
     }
 
     void start(Path root) throws InterruptedException {
@@ -74,8 +80,12 @@ final class Nodes implements AutoCloseable {
         List<String> addresses = new ArrayList<>();
         for (String node : scenario.nodeNames()) {
             addresses.add("127.0.0.1:" + TestPorts.free());
+            directories.add(root.resolve(node));
+            disks.add(root.resolve(node));
             hosts.add(
-                    ReplicaSetup.of(group, root.resolve(node))
+                    ReplicaSetup.of(group, root.resolve(node).resolve("data"))
+                            .withGroup(shop)
+                            .withOutbox(shop, orders.outbox(faults))
                             .withOverrides(settings)
                             .withNode(node, addresses.get(hosts.size()))
                             .withSeeds("akka://ringfence@" + addresses.get(0))
@@ -86,6 +96,7 @@ final class Nodes implements AutoCloseable {
         for (ReplicaHost<Command, Reply> host : hosts) {
             for (int p = 0; p < scenario.partitions(); p++) addReplica(host.partitioned(group), p);
         }
+        orders.open(hosts.get(0));
     }
 
     private void addReplica(HostedPartitions<Command, Reply> node, int partition) {
@@ -123,6 +134,22 @@ final class Nodes implements AutoCloseable {
         for (int node = 0; node < hosts.size(); node++) fillHeap(node, 10);
     }
 
+    Orders orders() {
+        return orders;
+    }
+
+    void fillDisk(int node, int freeMebibytes) {
+        disks.leave(directories.get(node), hosts.get(node), freeMebibytes);
+    }
+
+    void emptyDisks() {
+        for (int n = 0; n < hosts.size(); n++) disks.free(directories.get(n), hosts.get(n));
+    }
+
+    Disks disks() {
+        return disks;
+    }
+
     /** No node can write its journal meanwhile. */
     void withHungDatabases(Runnable meanwhile) throws SQLException {
         List<Connection> locks = new ArrayList<>();
@@ -153,5 +180,6 @@ final class Nodes implements AutoCloseable {
     public void close() {
         faults.end();
         hosts.parallelStream().forEach(ReplicaHost::close);
+        disks.close();
     }
 }

@@ -27,6 +27,7 @@ final class Run {
     private static final int ROUNDS = 4;
     private static final int BURSTS = 3;
     private static final int JOBS = 40;
+    private static final int ORDERS = 10;
 
     private final Scenario scenario;
     private final Jobs jobs;
@@ -56,12 +57,14 @@ final class Run {
                     Scenario.one(random, Way.OUTBOXES));
             round();
         }
+        nodes.emptyDisks();
         clients.awaitSessionsAccept();
     }
 
     /** Jobs start before the group is full, so that they are on their way when it is. */
     private void round() throws SQLException {
         nodes.emptyHeaps();
+        nodes.emptyDisks();
         for (int i = 0; i < BURSTS; i++) burst();
         if (faults.has(Fault.HUNG_DATABASES)) nodes.withHungDatabases(this::flood);
         if (faults.has(Fault.FULL_TIMERS) && !crowded) {
@@ -70,6 +73,10 @@ final class Run {
         }
         if (faults.has(Fault.FULL_HEAP)) {
             nodes.fillHeap(random.nextInt(scenario.nodes()), random.nextBoolean() ? 75 : 85);
+        }
+        if (faults.has(Fault.FULL_DISK)) {
+            nodes.fillDisk(
+                    random.nextInt(scenario.nodes()), Scenario.one(random, List.of(12, 44, 58)));
         }
         burst();
         if (faults.has(Fault.OPERATOR)) operate();
@@ -80,6 +87,7 @@ final class Run {
 
     private void startJobs() {
         for (int i = 0; i < JOBS; i++) clients.startJob(random, faults.has(Fault.CANCELLATIONS));
+        nodes.orders().place(ORDERS);
     }
 
     private void burst() {
@@ -93,9 +101,9 @@ final class Run {
         nodes.replicas().forEach(limits::check);
     }
 
-    /** Nothing commits, so the commands that a replica does not reject keep waiting in it. */
+    /** Nothing commits, so one share of commands waits in a replica, and one in its session. */
     private void flood() {
-        int fit = Scenario.SHARE_BYTES / Scenario.LARGE_BYTES + 1;
+        int fit = 2 * (Scenario.SHARE_BYTES / Scenario.LARGE_BYTES + 1);
         List<CompletableFuture<Outcome<Jobs.Reply>>> all =
                 clients.startLargeJobs(2 * fit * scenario.partitions());
         nodes.await(
@@ -171,6 +179,7 @@ final class Run {
                     nodes.replicas().forEach(this::assertDrained);
                     clients.assertEachStopWasVisitedOnce();
                 });
+        nodes.await(nodes.orders()::assertEachOrderWasFilledOnceOrRejected);
         clients.awaitSessionsAccept();
     }
 

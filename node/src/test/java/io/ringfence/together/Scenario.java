@@ -60,7 +60,9 @@ record Scenario(
         HUNG_DATABASES,
         LEADER_CHANGES,
         /** An operator retries and drops dead letters. */
-        OPERATOR
+        OPERATOR,
+        /** Other files leave a node little room, or none for its log. */
+        FULL_DISK
     }
 
     /**

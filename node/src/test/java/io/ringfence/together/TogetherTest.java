@@ -2,6 +2,7 @@ package io.ringfence.together;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.stream.LongStream;
@@ -12,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs sessions, timers, outboxes, dead letters and messages together on real nodes, with small
- * limits and random faults: {@code -Dtogether.seeds=100} for that many seeds, {@code -Dseed=7} for
- * one.
+ * Runs sessions, timers, outboxes, dead letters, messages, entities and waits together on real
+ * nodes, with small limits and random faults: {@code -Dtogether.seeds=100} for that many seeds,
+ * {@code -Dseed=7} for one.
  */
 @Tag("ci")
 @Order(1)
@@ -27,13 +28,13 @@ class TogetherTest {
         Long only = Long.getLong("seed");
         if (only != null) return LongStream.of(only);
         Long last = Long.getLong("together.seeds");
-        return last == null ? LongStream.of(8, 33) : LongStream.rangeClosed(1, last);
+        return last == null ? LongStream.of(8, 53) : LongStream.rangeClosed(1, last);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void theLimitsHoldAndEveryJobEndsOnce(long seed, @TempDir Path root)
-            throws InterruptedException {
+            throws InterruptedException, IOException {
         Scenario scenario = Scenario.of(seed);
         Faults faults = new Faults();
         Jobs jobs = new Jobs(scenario, faults);
@@ -43,6 +44,7 @@ class TogetherTest {
             Run run = new Run(scenario, jobs, faults, nodes, limits);
             run.underFaults();
             run.drain();
+            nodes.disks().assertNoDatabaseRanOutOfSpace();
             assertThat(limits.exceeded()).as("the exceeded limits").isEmpty();
         } catch (AssertionError | RuntimeException | SQLException e) {
             String report = "%s%nExceeded limits: %s%n%s%nTo repeat it: %s -Dseed=%s";

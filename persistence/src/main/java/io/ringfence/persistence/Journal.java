@@ -120,6 +120,11 @@ public final class Journal {
         return WRITER.withFallback(config.getConfig(POOL));
     }
 
+    /** Whether {@link #configure} has put an embedded database into the configuration. */
+    public static boolean isEmbedded(Config config) {
+        return config.hasPath(FILES) && !config.getString(FILES).isEmpty();
+    }
+
     /** The database that {@link #configure} put into a configuration. */
     public static Database database(Config config) {
         Config pool = config.getConfig(POOL);

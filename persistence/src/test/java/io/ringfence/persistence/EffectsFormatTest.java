@@ -64,6 +64,22 @@ class EffectsFormatTest {
     }
 
     @Test
+    void anEntryCancelsTheTimersOfOneOwner() {
+        EntryEffects all = EntryEffects.NONE.cancellingAllOf("a/1");
+        PendingEffects pending = PendingEffects.NONE;
+        for (String key : List.of("a/1", "a/1#", "a/1#t", "a/1#t#u", "a/1$t", "a/12#t")) {
+            pending = pending.with(new ScheduledTimer(key, 9));
+        }
+
+        assertThat(EffectsCodec.encode(all)).asHexString().isEqualTo("4203612F31");
+        assertThat(EntryCodec.decode(entry(all)).content())
+                .isEqualTo(Content.Decided.of(EVENTS, all));
+        assertThat(pending.after(ID, 5, EVENTS, all).timers())
+                .map(ScheduledTimer::key)
+                .containsExactly("a/1", "a/1#t#u", "a/1$t", "a/12#t");
+    }
+
+    @Test
     void originsAndWhatWasWrittenAreStoredOnlyFromDataFormat3On() {
         EventId last = new EventId(EntryId.of(7, 1), 0);
         EntryEffects tracked =

@@ -307,6 +307,13 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return new EncodingFailure(what + " (" + FailureText.withClass(cause) + ")", cause);
     }
 
+    /** What an outbox holds of an encoded event. Equal on all replicas. */
+    public Payload published(Payload event) {
+        if (!(definition instanceof MachineOfKinds<S, C, E, R> kinds)
+                || !Feature.BARE_EVENTS.isActive(format)) return event;
+        return Payload.wrap(events.encode(kinds.published(events.decode(event.toByteArray()))));
+    }
+
     public S fold(S state, List<E> events) {
         S folded = state;
         for (E event : events) folded = definition.apply(folded, event);

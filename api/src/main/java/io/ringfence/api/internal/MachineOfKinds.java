@@ -21,6 +21,9 @@ public interface MachineOfKinds<S, C, E, R> extends Partitioned<S, C, E, R> {
     /** See {@link TypeCheck#problems}. */
     List<String> problems();
 
+    /** What an outbox holds of an event. */
+    E published(E event);
+
     /** Whether any kind handles timers. */
     boolean hasTimers();
 

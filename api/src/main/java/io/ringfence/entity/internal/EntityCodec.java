@@ -11,7 +11,8 @@ import java.util.List;
  * Writes a command or a reply as a JSON object whose only field is named like its kind, such as
  * {@code {"account":{"Open":{"name":"ann"}}}}. Queries of the adapter are in the field {@code @},
  * and an {@link Awaited} command is in {@code await:account}. Each replica encodes a state for each
- * write, so states are frames, which start with the byte 1.
+ * write, so states are frames, which start with the byte 1. A reply that comes with a state is a
+ * further frame, which earlier builds ignore.
  */
 final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> {
     private static final String QUERY = "@";
@@ -61,6 +62,13 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
             return Frames.join(
                     state.deleted() ? DELETED : STATE, Frames.bytes(state.id()), state.json());
         }
+        if (reply instanceof EntityReply.Unchanged both) {
+            return Frames.join(
+                    STATE,
+                    Frames.bytes(both.state().id()),
+                    both.state().json(),
+                    encodeReply(both.reply()));
+        }
         EntityReply.Reply decided = (EntityReply.Reply) reply;
         return object(decided.kind(), kinds.named(decided.kind()).encodeReply(decided.value()));
     }
@@ -69,9 +77,19 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     public EntityReply decodeReply(byte[] bytes) {
         if (bytes.length > 0 && bytes[0] == STATE.length) {
             List<byte[]> parts = Frames.split(bytes, 3);
-            return new EntityReply.State(
-                    Frames.text(parts.get(1)), parts.get(2), Arrays.equals(parts.get(0), DELETED));
+            var state =
+                    new EntityReply.State(
+                            Frames.text(parts.get(1)),
+                            parts.get(2),
+                            Arrays.equals(parts.get(0), DELETED));
+            return parts.size() == 3
+                    ? state
+                    : new EntityReply.Unchanged(reply(parts.get(3)), state);
         }
+        return reply(bytes);
+    }
+
+    private EntityReply.Reply reply(byte[] bytes) {
         Field field = field(bytes);
         return new EntityReply.Reply(
                 field.name(), kinds.named(field.name()).decodeReply(field.json()));

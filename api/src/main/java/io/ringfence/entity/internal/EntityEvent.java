@@ -38,7 +38,7 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value) {
         }
     }
 
-    static final EventCodec<EntityEvent> CODEC =
+    public static final EventCodec<EntityEvent> CODEC =
             new EventCodec<>() {
                 @Override
                 public byte[] encode(EntityEvent e) {
@@ -55,6 +55,11 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value) {
                             parts.get(3));
                 }
             };
+
+    /** For an outbox, and for a deletion: neither needs the state. */
+    public EntityEvent withoutValue() {
+        return new EntityEvent(id, event, write, Frames.NONE);
+    }
 
     public boolean hasEvent() {
         return event.length > 0;

@@ -82,8 +82,10 @@ public final class EntityMachine
             EntityMap entities, Context context, Awaited command) {
         Decision<EntityEvent, EntityReply> decision = decide(entities, context, command.value());
         if (decision.events().stream().anyMatch(EntityMachine::isChange)) return decision;
-        EntityReply state = query(entities, context, new EntityQuery.Read(key(command)));
-        return decision.effects().persistAll(decision.events(), state);
+        EntityReply both =
+                new EntityReply.Unchanged(
+                        (EntityReply.Reply) decision.reply(), read(entities, key(command)));
+        return decision.effects().persistAll(decision.events(), both);
     }
 
     /** Whether watches learn of the event. The others only store the names of timers. */
@@ -114,8 +116,12 @@ public final class EntityMachine
         if (!(query instanceof EntityQuery.Read read)) {
             return MachineOfKinds.super.query(entities, context, query);
         }
-        byte[] json = StoredEntity.of(entities.get(read.id())).state();
-        return kinds.ofId(read.id()).forClient(new EntityReply.State(read.id(), json, false));
+        return read(entities, read.id());
+    }
+
+    private EntityReply.State read(EntityMap entities, String id) {
+        byte[] json = StoredEntity.of(entities.get(id)).state();
+        return kinds.ofId(id).forClient(new EntityReply.State(id, json, false));
     }
 
     @Override
@@ -178,6 +184,7 @@ public final class EntityMachine
 
     /** Stored states are left out: each was readable by all members when its entry was written. */
     private Optional<KindTypes.Part> part(String role, Object value) {
+        if (value instanceof EntityReply.Unchanged both) return part(role, both.reply());
         if (value instanceof EntityReply.Reply reply) {
             return Optional.of(new KindTypes.Part(reply.kind(), reply.value()));
         }
@@ -201,6 +208,11 @@ public final class EntityMachine
     @Override
     public List<String> problems() {
         return kinds.all().stream().flatMap(kind -> kind.problems().stream()).toList();
+    }
+
+    @Override
+    public EntityEvent published(EntityEvent event) {
+        return event.withoutValue();
     }
 
     @Override

@@ -12,4 +12,7 @@ public sealed interface EntityReply {
      * @param deleted whether the change has deleted the entity after it had this state
      */
     record State(String id, byte[] json, boolean deleted) implements EntityReply {}
+
+    /** The reply to an {@link Awaited} command that has left that state as it was. */
+    record Unchanged(Reply reply, State state) implements EntityReply {}
 }

@@ -1,8 +1,10 @@
 package io.ringfence.protocol.effects;
 
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.format.Feature;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What one entry does to the timers and the outboxes, in the order of these fields.
@@ -13,6 +15,8 @@ import java.util.Optional;
  * @param outboxes each gets all events of the entry
  * @param origin makes the keys of these events unique across groups; 0 if they have none
  * @param sent the commands for partitions; only with {@link Feature#MESSAGES}
+ * @param cancelledOwner cancels each timer whose key has this text before its last {@code #}, like
+ *     {@code cancelled}; only with {@link Feature#CANCELLED_OWNERS}
  */
 public record EntryEffects(
         Optional<String> fired,
@@ -21,7 +25,8 @@ public record EntryEffects(
         List<ScheduledTimer> scheduled,
         List<String> outboxes,
         long origin,
-        List<Sent> sent) {
+        List<Sent> sent,
+        Optional<String> cancelledOwner) {
     public static final EntryEffects NONE = of(List.of(), List.of(), List.of());
 
     private static final int PART_BYTES = 64;
@@ -31,6 +36,18 @@ public record EntryEffects(
         scheduled = List.copyOf(scheduled);
         outboxes = List.copyOf(outboxes);
         sent = List.copyOf(sent);
+    }
+
+    /** Without {@code cancelledOwner}. */
+    public EntryEffects(
+            Optional<String> fired,
+            Optional<Acknowledgement> acknowledged,
+            List<String> cancelled,
+            List<ScheduledTimer> scheduled,
+            List<String> outboxes,
+            long origin,
+            List<Sent> sent) {
+        this(fired, acknowledged, cancelled, scheduled, outboxes, origin, sent, Optional.empty());
     }
 
     /** The effects that a state machine can decide on. */
@@ -48,21 +65,56 @@ public record EntryEffects(
         List<ScheduledTimer> later =
                 scheduled.stream().map(timer -> timer.notBefore(nowMillis + 1)).toList();
         return new EntryEffects(
-                Optional.of(key), acknowledged, cancelled, later, outboxes, origin, sent);
+                Optional.of(key),
+                acknowledged,
+                cancelled,
+                later,
+                outboxes,
+                origin,
+                sent,
+                cancelledOwner);
     }
 
     public EntryEffects acknowledging(Acknowledgement acknowledgement) {
         return new EntryEffects(
-                fired, Optional.of(acknowledgement), cancelled, scheduled, outboxes, origin, sent);
+                fired,
+                Optional.of(acknowledgement),
+                cancelled,
+                scheduled,
+                outboxes,
+                origin,
+                sent,
+                cancelledOwner);
     }
 
     EntryEffects cancelling(List<String> keys) {
-        return new EntryEffects(fired, acknowledged, keys, scheduled, outboxes, origin, sent);
+        return new EntryEffects(
+                fired, acknowledged, keys, scheduled, outboxes, origin, sent, cancelledOwner);
+    }
+
+    /** In place of the single cancellations. */
+    public EntryEffects cancellingAllOf(String owner) {
+        return new EntryEffects(
+                fired,
+                acknowledged,
+                List.of(),
+                scheduled,
+                outboxes,
+                origin,
+                sent,
+                Optional.of(owner));
     }
 
     public EntryEffects sending(List<Sent> commands) {
         return new EntryEffects(
-                fired, acknowledged, cancelled, scheduled, outboxes, origin, commands);
+                fired,
+                acknowledged,
+                cancelled,
+                scheduled,
+                outboxes,
+                origin,
+                commands,
+                cancelledOwner);
     }
 
     /**
@@ -74,13 +126,26 @@ public record EntryEffects(
         }
         if (outboxes.isEmpty()) return this;
         return new EntryEffects(
-                fired, acknowledged, cancelled, scheduled, outboxes, leaderOrigin, sent);
+                fired,
+                acknowledged,
+                cancelled,
+                scheduled,
+                outboxes,
+                leaderOrigin,
+                sent,
+                cancelledOwner);
+    }
+
+    /** What the outboxes get of those events, each of which {@code each} may shorten. */
+    public List<Payload> published(List<Payload> events, UnaryOperator<Payload> each) {
+        return outboxes.isEmpty() ? List.of() : events.stream().map(each).toList();
     }
 
     public boolean isEmpty() {
         return fired.isEmpty()
                 && acknowledged.isEmpty()
                 && cancelled.isEmpty()
+                && cancelledOwner.isEmpty()
                 && scheduled.isEmpty()
                 && outboxes.isEmpty()
                 && sent.isEmpty();
@@ -92,6 +157,7 @@ public record EntryEffects(
         int bytes = fired.map(EntryEffects::sizeBytes).orElse(0);
         bytes += acknowledged.map(a -> sizeBytes(a.outbox() + a.cause().error())).orElse(0);
         for (String key : cancelled) bytes += sizeBytes(key);
+        bytes += cancelledOwner.map(EntryEffects::sizeBytes).orElse(0);
         for (ScheduledTimer timer : scheduled) bytes += sizeBytes(timer.key());
         for (String outbox : outboxes) bytes += sizeBytes(outbox);
         for (Sent each : sent) {

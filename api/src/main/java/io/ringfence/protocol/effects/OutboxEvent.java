@@ -39,6 +39,10 @@ public record OutboxEvent(
         return new OutboxEvent(place, millis, event, origin, metadata, firstId, firstStampMillis);
     }
 
+    OutboxEvent with(Payload bytes) {
+        return new OutboxEvent(id, stampMillis, bytes, origin, metadata, firstId, firstStampMillis);
+    }
+
     /** The event as it was published. */
     public OutboxEvent first() {
         return at(firstId, firstStampMillis);

@@ -1,10 +1,13 @@
 package io.ringfence.protocol.effects;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.pcollections.TreePMap;
 
 /**
@@ -12,6 +15,11 @@ import org.pcollections.TreePMap;
  */
 public final class OutboxQueue {
     public static final OutboxQueue EMPTY = new OutboxQueue(TreePMap.empty(), TreePMap.empty(), 0);
+
+    private static final long RETRY_MILLIS = 250;
+
+    /** The start of a reason, so that it passes through the nodes of earlier builds. */
+    private static final String SUBJECT = "the outbox ";
 
     private final TreePMap<EventId, OutboxEvent> events;
     private final TreePMap<EventId, DeadLetter> dead;
@@ -24,6 +32,27 @@ public final class OutboxQueue {
         this.events = events;
         this.dead = dead;
         this.sizeBytes = sizeBytes;
+    }
+
+    /** The rejection of a decision for which that outbox has no room until it delivers events. */
+    public static Rejection overloaded(String outbox, String why) {
+        return new Rejection.Overloaded(RETRY_MILLIS, SUBJECT + outbox + why, false);
+    }
+
+    /** Whether the rejection is that of {@link #overloaded}. */
+    public static boolean isCauseOf(Rejection rejection) {
+        return rejection instanceof Rejection.Overloaded && rejection.reason().startsWith(SUBJECT);
+    }
+
+    /** With other bytes for each event and dead letter. */
+    OutboxQueue map(UnaryOperator<Payload> change) {
+        OutboxQueue next = EMPTY;
+        for (OutboxEvent each : events()) next = next.plus(each.with(change.apply(each.event())));
+        for (DeadLetter each : deadLetters()) {
+            OutboxEvent event = each.event().with(change.apply(each.event().event()));
+            next = next.plus(new DeadLetter(event, each.entry(), each.stampMillis(), each.cause()));
+        }
+        return next;
     }
 
     OutboxQueue plus(OutboxEvent event) {

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.UnaryOperator;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
@@ -57,6 +58,7 @@ public final class PendingEffects {
             next = next.after(effects.acknowledged().get(), entry, stampMillis);
         }
         for (String key : effects.cancelled()) next = next.withoutTimer(key);
+        next = effects.cancelledOwner().map(next::withoutTimersOf).orElse(next);
         for (ScheduledTimer timer : effects.scheduled()) next = next.with(timer);
         for (int i = 0; i < effects.sent().size(); i++) {
             next = next.with(effects.sent().get(i), new EventId(entry, i), stampMillis, metadata);
@@ -117,6 +119,25 @@ public final class PendingEffects {
                         timerBytes - timer.sizeBytes());
     }
 
+    /** See {@link EntryEffects#cancelledOwner}. The character after {@code #} is {@code $}. */
+    private PendingEffects withoutTimersOf(String owner) {
+        PendingEffects next = this;
+        for (String key : byKey.subMap(owner + '#', owner + '$').keySet()) {
+            if (key.lastIndexOf('#') == owner.length()) next = next.withoutTimer(key);
+        }
+        return next;
+    }
+
+    /** With other bytes for each published event, also if it is a dead letter. */
+    public PendingEffects mapEvents(UnaryOperator<Payload> change) {
+        PendingEffects next = this;
+        for (var each : outboxes.entrySet()) {
+            if (Envelope.holdsCommands(each.getKey())) continue;
+            next = next.with(each.getKey(), each.getValue().map(change));
+        }
+        return next;
+    }
+
     /** Replaces the timer with the same key. */
     public PendingEffects with(ScheduledTimer timer) {
         ScheduledTimer before = byKey.get(timer.key());
@@ -161,6 +182,15 @@ public final class PendingEffects {
     /** The sum of {@link ScheduledTimer#sizeBytes}. */
     public long timerBytes() {
         return timerBytes;
+    }
+
+    /** What the messages to all partitions take. */
+    public long messageBytes() {
+        long sum = 0;
+        for (var each : outboxes.entrySet()) {
+            if (Envelope.isToPartition(each.getKey())) sum += each.getValue().sizeBytes();
+        }
+        return sum;
     }
 
     /** The sum of {@link OutboxQueue#sizeBytes}. */

@@ -26,7 +26,11 @@ public enum Feature {
     /** The journal compresses large appends (ADR 0012). */
     COMPRESSION(4),
     /** The shape has builders, and says what a missing field of a Java class means (ADR 0072). */
-    INITIAL_VALUES(5);
+    INITIAL_VALUES(5),
+    /** An outbox holds an entity's event without the entity's state (ADR 0074). */
+    BARE_EVENTS(5),
+    /** An entry cancels all timers of an entity without naming them (ADR 0074). */
+    CANCELLED_OWNERS(5);
 
     /** The newest data format that this build knows. */
     public static final int HIGHEST_FORMAT = values()[values().length - 1].format;

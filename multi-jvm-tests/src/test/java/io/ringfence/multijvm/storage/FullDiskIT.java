@@ -2,6 +2,7 @@ package io.ringfence.multijvm.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.SmallDisk;
 import io.ringfence.multijvm.harness.ClusterExtension;
 import io.ringfence.multijvm.harness.ClusterPlan;
 import io.ringfence.multijvm.harness.Node;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The leader's node has a small disk that really fills up. The fault is not simulated. */
 @EnabledIf(
-        value = "io.ringfence.multijvm.storage.SmallDisk#isAllowed",
+        value = "io.ringfence.SmallDisk#isAllowed",
         disabledReason = "this user may mount no file system; DatabaseFaultsIT plays a full disk")
 @SharesCluster(last = true)
 class FullDiskIT {

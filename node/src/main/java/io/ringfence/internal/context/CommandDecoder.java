@@ -7,6 +7,7 @@ import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -62,13 +63,18 @@ final class CommandDecoder implements SpeculativeState {
                     limits.gate().isOpen(ReleaseTypes.COMMANDS)
                             ? command
                             : encodedAgain(command, codec);
-            return new Prepared(entry.attachDecoded(read), this, limits.ofCommand(read));
+            return new Prepared(
+                    entry.attachDecoded(read),
+                    this,
+                    limits.ofCommand(read).map(Rejection.Overloaded::ofUpgrade));
         } catch (Throwable e) {
             Optional<String> early =
                     MachineFormats.isJson(machine.codec())
                             ? limits.ofUndecodable(e)
                             : Optional.empty();
-            if (early.isPresent()) return new Prepared(command, this, early);
+            if (early.isPresent()) {
+                return new Prepared(command, this, early.map(Rejection.Overloaded::ofUpgrade));
+            }
             errors.logIfUnexpected("decoding a command", e);
             Content refused = Content.Decided.refused(ExceptionText.unreadable(e), c.session());
             return new Prepared(Entry.of(command.id(), command.stampMillis(), refused), this);

@@ -11,6 +11,7 @@ import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,7 @@ public final class GroupEffects {
     private final AtomicLong attempts = new AtomicLong();
     private final EffectsMetrics metrics;
     private volatile PendingEffects applied = PendingEffects.NONE;
+    private volatile Collection<GroupEffects> partitions = List.of();
     private volatile boolean used;
     private volatile Index appliedIndex = Index.ZERO;
 
@@ -73,6 +75,18 @@ public final class GroupEffects {
 
     public EffectsLimits limits() {
         return limits.get();
+    }
+
+    /** Takes a live view of this node's replicas of the same group's partitions. */
+    public void beside(Collection<GroupEffects> all) {
+        partitions = all;
+    }
+
+    /** What the timers take in the one of those partitions that has the most. */
+    public long timerBytesOfPartitions() {
+        long most = 0;
+        for (GroupEffects each : partitions) most = Math.max(most, each.applied.timerBytes());
+        return most;
     }
 
     public EffectsMetrics metrics() {

@@ -53,6 +53,10 @@ public final class StateGauges {
                 "Entries that its log holds, in memory.",
                 v -> v.state().log().size());
         bytesGauge("ringfence.log.size", "Their size.", v -> v.state().log().sizeBytes());
+        bytesGauge(
+                "ringfence.log.limit",
+                "The size at which its log is full.",
+                v -> v.volatileState().logLimit().bytes());
         gauge(
                 "ringfence.quarantined",
                 "1 while it is quarantined for damage.",

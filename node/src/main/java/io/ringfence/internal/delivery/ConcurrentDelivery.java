@@ -225,7 +225,7 @@ final class ConcurrentDelivery<E, C> {
         } else if (rejection instanceof Rejection.Failed) {
             failed(delivery, null, "the handler's command was rejected: " + rejection.reason());
         } else if (rejection instanceof Rejection.Overloaded lasting
-                && (lasting.full() || lasting.awaitsUpgrade())) {
+                && (lasting.full() || lasting.awaitsUpgrade() || OutboxQueue.isCauseOf(lasting))) {
             // No fault of the event, so it uses up no attempt.
             report(delivery, lasting.reason());
             pause(delivery, Duration.ofMillis(lasting.retryAfterMillis()));

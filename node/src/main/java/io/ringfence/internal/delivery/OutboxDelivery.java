@@ -272,7 +272,9 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
             if (outcome instanceof Outcome.Done<Payload>) break;
             checkActive();
             if (outcome instanceof Outcome.Rejected<Payload> o
-                    && (o.rejection() instanceof Rejection.Failed || o.rejection().full())) {
+                    && (o.rejection() instanceof Rejection.Failed
+                            || o.rejection().full()
+                            || OutboxQueue.isCauseOf(o.rejection()))) {
                 String why =
                         "the command for event "
                                 + upTo

@@ -19,6 +19,7 @@ record EntityJson(EntityMachine machine) {
     /** The user's value in an event or a reply of the adapter. */
     Object unwrapped(Object value) {
         if (value instanceof EntityEvent e) return machine.kinds().ofId(e.id()).event(e.event());
+        if (value instanceof EntityReply.Unchanged both) return unwrapped(both.state());
         if (value instanceof EntityReply.State s) {
             return Map.of("state", machine.kinds().ofId(s.id()).received(s));
         }

@@ -176,6 +176,7 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
                     "cancelled",
                     values.of(effects.cancelled().stream().map(this::timerName).toList()));
         }
+        if (effects.cancelledOwner().isPresent()) json.put("cancelledAll", true);
         if (!effects.outboxes().isEmpty()) json.set("published", values.of(effects.outboxes()));
         effects.acknowledged()
                 .ifPresent(

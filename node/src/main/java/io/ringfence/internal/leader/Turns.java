@@ -146,8 +146,9 @@ final class Turns implements Extension {
             if (nowMillis < turn.endMillis()) continue;
             all.remove();
             // One slow group must hardly raise the usual time, but all may have become slower.
-            if (!turn.committed())
+            if (!turn.committed()) {
                 usualMillis = Math.min(usualMillis * (1 + WEIGHT) + 1, TURN_MILLIS_MAX);
+            }
         }
         for (Iterator<Runnable> next = waiting.iterator();
                 next.hasNext() && running.size() < atOnce; ) {

@@ -32,7 +32,7 @@ public final class HeapGauges {
                 () -> heap.get().level().number());
         meters.gauge(
                 "ringfence.disk.level",
-                "The room for entities: 0 room, 1 warning, 3 full, 4 messages wait too.",
+                "0 room, 1 warning, 3 full, 4 also rejects updates and messages.",
                 () -> disk.get().number());
     }
 }

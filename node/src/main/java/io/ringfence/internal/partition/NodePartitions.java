@@ -198,9 +198,7 @@ public final class NodePartitions<C, R> {
         measured.watch(view().waitsOnHeapOf(host.here()));
         HeapReading heap = measured.reading();
         long limit = heap.fullBytes() > 0 ? heap.fullBytes() : heap.maxBytes();
-        boolean lacksDisk =
-                all.stream().anyMatch(NodeReport.Replica::inFile)
-                        && NodeDisk.of(host.system()).level() != HeapLevel.ROOM;
+        boolean lacksDisk = NodeDisk.of(host.system()).level() != HeapLevel.ROOM;
         reports.publish(
                 new NodeReport(
                         host.url().get(),

@@ -95,7 +95,12 @@ record EventDecider<S, C>(
             errors().logIfUnexpected("decoding a command", e);
             return EncodedDecision.refused(ExceptionText.unreadable(e), state);
         }
-        EncodedDecision<S> decision = decide(inFormat, state, decoded, command, version);
+        EncodedDecision<S> decision =
+                DecisionSize.limited(
+                        state,
+                        decide(inFormat, state, decoded, command, version),
+                        bytesMax,
+                        format);
         boolean named = shared.groupSettings().inspector() && decoded != null;
         return named ? decision.withCommandType(nameOf(decoded, decision)) : decision;
     }
@@ -123,18 +128,13 @@ record EventDecider<S, C>(
         Context context = context(entry.id(), entry.stampMillis(), version, entry.metadata());
         long begun = metrics.deciding();
         try {
-            return limited(
-                    state,
-                    shared.traces()
-                            .decide(
-                                    entry.metadata(),
-                                    command,
-                                    () ->
-                                            inFormat.decide(
-                                                    state,
-                                                    context,
-                                                    command,
-                                                    shared.decisions().guard())));
+            return shared.traces()
+                    .decide(
+                            entry.metadata(),
+                            command,
+                            () ->
+                                    inFormat.decide(
+                                            state, context, command, shared.decisions().guard()));
         } catch (StateUnavailable e) {
             throw e;
         } catch (EventSourcedMachine.EncodingFailure e) {
@@ -156,14 +156,16 @@ record EventDecider<S, C>(
             S state, String key, EntryId id, long stampMillis, int version, int format) {
         long begun = metrics.deciding();
         try {
-            return limited(
+            return DecisionSize.limited(
                     state,
                     machine.in(format)
                             .onTimer(
                                     state,
                                     context(id, stampMillis, version, Metadata.NONE),
                                     key,
-                                    shared.decisions().guard()));
+                                    shared.decisions().guard()),
+                    bytesMax,
+                    format);
         } catch (StateUnavailable e) {
             throw e;
         } catch (Throwable e) {
@@ -193,7 +195,9 @@ record EventDecider<S, C>(
     public Growth growth(S before, S after) {
         if (!(after instanceof EntityMap entities)) return StateComparison.of(before, after);
         long bytes = entities.growthBytes((EntityMap) before);
-        if (bytes == 0) return Growth.NONE;
+        if (bytes == 0) {
+            return entities.hasDeleted((EntityMap) before) ? Growth.SHRINKS : Growth.NONE;
+        }
         return bytes > 0 ? Growth.GROWS : Growth.SHRINKS;
     }
 
@@ -279,18 +283,13 @@ record EventDecider<S, C>(
         }
     }
 
-    private EncodedDecision<S> limited(S before, EncodedDecision<S> decided) {
-        long bytes = (long) decided.reply().size() + decided.effects().sizeBytes();
-        for (Payload event : decided.events()) bytes += Math.max(1, event.size());
-        if (bytes <= bytesMax) return decided;
-        return EncodedDecision.refused(
-                (decided.effects().isEmpty()
-                                ? "its events and its reply have "
-                                : "its events, effects and reply have ")
-                        + bytes
-                        + " bytes, and may have "
-                        + bytesMax
-                        + " together (ringfence.leader.command-size)",
-                before);
+    @Override
+    public Payload published(Payload event, int format) {
+        return machine.in(format).published(event);
+    }
+
+    @Override
+    public long timerBytesOfPartitions() {
+        return shared.effects().timerBytesOfPartitions();
     }
 }

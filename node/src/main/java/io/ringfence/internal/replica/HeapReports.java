@@ -1,6 +1,5 @@
 package io.ringfence.internal.replica;
 
-import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.log.Snapshot;
@@ -8,32 +7,27 @@ import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
-import java.nio.file.Path;
 import java.util.Optional;
 
-/** Tells the node's heap and disk what a replica takes, and tells leaders the level (ADR 0062). */
+/** Tells the node's heap what a replica takes, and tells leaders the level (ADR 0062). */
 final class HeapReports {
     /** A state is taken to be at most this many times as large as its snapshot. */
     private static final int EXPANSION_MAX = 32;
 
     private final NodeHeap heap;
-    private final NodeDisk disk;
-
-    /** The directory of a state that is in a file, and whose snapshot predicts no heap. */
-    private final Optional<Path> files;
+    private final ReplicaDisk disk;
 
     /** The last leader on this node for which the heap was measured. */
     private LeaderId measuredFor = LeaderId.SPENT;
 
-    HeapReports(NodeHeap heap, NodeDisk disk, Optional<Path> files) {
+    HeapReports(NodeHeap heap, ReplicaDisk disk) {
         this.heap = heap;
         this.disk = disk;
-        this.files = files;
     }
 
-    /** A replica is busy while it takes, receives or restores a snapshot. */
-    void onTick(ReplicaState state, boolean busy) {
-        files.ifPresent(directory -> disk.report(directory, snapshotBytes(state), busy));
+    /** The snapshot of a state that is in a file predicts no heap. */
+    private boolean isInFile() {
+        return disk.files().isPresent();
     }
 
     private static long snapshotBytes(ReplicaState state) {
@@ -41,7 +35,7 @@ final class HeapReports {
     }
 
     private HeapReading reading() {
-        return files.isPresent() ? disk.addTo(heap.reading()) : heap.reading();
+        return disk.addTo(heap.reading());
     }
 
     void folded(Event event) {
@@ -50,7 +44,7 @@ final class HeapReports {
     }
 
     void restored(ReplicaState state) {
-        heap.restored((files.isPresent() ? 0 : snapshotBytes(state)) + state.log().sizeBytes());
+        heap.restored((isInFile() ? 0 : snapshotBytes(state)) + state.log().sizeBytes());
     }
 
     /**
@@ -68,7 +62,7 @@ final class HeapReports {
         HeapReading now = reading();
         boolean mayFill =
                 restoring.isPresent()
-                        && files.isEmpty()
+                        && !isInFile()
                         && now.fullBytes() > 0
                         && restoring.get().bytes() > now.fullBytes() / EXPANSION_MAX;
         return m.with(mayFill ? now.whileMeasuring() : now);

@@ -21,12 +21,19 @@ final class LogKeeper {
     /** The pause after a failed snapshot doubles this often. */
     private static final int DOUBLINGS_MAX = 3;
 
+    /** On a full disk, snapshots pause for at least this long, and three times their duration. */
+    private static final long FULL_PAUSE_MILLIS = 2_000;
+
+    /** Its tail is empty, so any entry since the last snapshot is worth the next one. */
+    private static final LogLimit WITHOUT_TAIL = new LogLimit(1, false);
+
     private final GroupContext shared;
     private final NodeHeap heap;
     private final LogBudget budget;
     private final SkippedSnapshots skipped;
     private final SnapshotTaker taker;
     private final boolean stateInFile;
+    private final ReplicaDisk disk;
 
     private SnapshotPace pace = SnapshotPace.NONE;
     private int failures;
@@ -35,9 +42,10 @@ final class LogKeeper {
     /** Whether a snapshot was taken since the node began to give memory back. */
     private boolean gaveBack;
 
-    LogKeeper(GroupContext shared, NodeHeap heap, SnapshotTaker taker, boolean stateInFile) {
+    LogKeeper(GroupContext shared, NodeHeap heap, SnapshotTaker taker, ReplicaDisk disk) {
         this.taker = taker;
-        this.stateInFile = stateInFile;
+        this.disk = disk;
+        this.stateInFile = disk.files().isPresent();
         this.shared = shared;
         this.heap = heap;
         this.budget = new LogBudget(shared.budget(), stateInFile);
@@ -50,7 +58,15 @@ final class LogKeeper {
         budget.update(Math.max(state.log().sizeBytes(), leaderBytes), heap.reading());
         boolean failing = shared.published().snapshotFailure().isPresent();
         if (!failing) failures = 0;
-        LogLimit limit = new LogLimit(budget.limitBytes(), failing);
+        long diskBytes = disk.logBytes();
+        long bytes = budget.limitBytes();
+        if (diskBytes < bytes) {
+            long tailBytes = state.log().sizeBytes() - ReplicaDisk.bytesAfterSnapshot(state);
+            // Below its cap, a replica still takes the entry with which a leader starts to serve.
+            long leastBytes = state.log().sizeBytes() * 3 / 4 + 1;
+            bytes = Math.min(bytes, Math.max(leastBytes, tailBytes + diskBytes));
+        }
+        LogLimit limit = new LogLimit(bytes, failing || diskBytes == 0);
         pace =
                 pace.after(
                         taker.work(state.snapshot()),
@@ -60,7 +76,7 @@ final class LogKeeper {
         return volatileState
                 .limited(pace.saving(state.log(), limit))
                 .skipping(
-                        skipped.within(budget.targetBytes(), heap.isGivingBack())
+                        skipped.within(Math.min(budget.targetBytes(), bytes), heap.isGivingBack())
                                 .withSecondCopy(stateInFile)
                                 .among(shared.budget().groups()));
     }
@@ -84,9 +100,23 @@ final class LogKeeper {
         boolean urgent = heap.isGivingBack() && !gaveBack;
         gaveBack &= heap.isGivingBack();
         if (!applier.isReadyForSnapshot() || isPausing()) return List.of();
-        List<Action> actions = rules.relieve(state, now, applier.applied().index(), urgent);
+        List<Action> actions =
+                isNeededByDisk(state)
+                        ? rules.relieve(
+                                state, now.limited(WITHOUT_TAIL), applier.applied().index(), true)
+                        : rules.relieve(state, now, applier.applied().index(), urgent);
         gaveBack |= urgent && !actions.isEmpty();
         return actions;
+    }
+
+    /** Only a snapshot lets the journal shrink, and frees what was deleted (ADR 0078). */
+    private boolean isNeededByDisk(ReplicaState state) {
+        long roomBytes = disk.logBytes();
+        if (roomBytes == 0) return false;
+        if (ReplicaDisk.bytesAfterSnapshot(state) > roomBytes - roomBytes / 4) return true;
+        long pauseMillis = Math.max(FULL_PAUSE_MILLIS, 3 * pace.lastMillis());
+        long idleMillis = shared.clock().nowMillis() - pace.sinceMillis();
+        return disk.isFull() && (pace.lastMillis() < 0 || idleMillis >= pauseMillis);
     }
 
     private boolean isPausing() {

@@ -309,6 +309,10 @@ public final class Machine<S, C, R> {
         if (entry.content() instanceof Content.VersionRaised c) {
             checkKnown(c.version(), c.format());
             if (c.reorders()) state = calls.upgrade(stateMachine, state);
+            if (!Feature.BARE_EVENTS.isActive(format)
+                    && stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine) {
+                effects = effects.mapEvents(machine.in(c.format())::published);
+            }
             version = c.version();
             useFormat(c.format(), c.shape());
             return Optional.empty();
@@ -353,7 +357,8 @@ public final class Machine<S, C, R> {
                         : effects.after(
                                 entry.id(),
                                 entry.stampMillis(),
-                                decided.events(),
+                                decided.effects()
+                                        .published(decided.events(), machine.in(format)::published),
                                 decided.effects(),
                                 decided.metadata());
     }

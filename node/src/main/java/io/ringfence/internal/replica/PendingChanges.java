@@ -18,6 +18,8 @@ final class PendingChanges<R> implements PendingWatch {
     private final ChangeHistory<R> history;
     private final Function<R, Optional<R>> watched;
     private final WatchFormat.ChangesWatch request;
+    private final List<Change<Payload>> matching = new ArrayList<>();
+    private long matchingBytes;
     private Index next;
 
     PendingChanges(
@@ -30,37 +32,43 @@ final class PendingChanges<R> implements PendingWatch {
         this.next = request.from().max(Index.of(1));
     }
 
+    /** Reads on until the response is full, because most changes may be for other watches. */
     @Override
     public Optional<Outcome<Payload>> poll() {
         while (true) {
             ChangeHistory.Section<R> section = history.read(next);
             if (next.isBefore(section.first())) {
+                if (!matching.isEmpty()) break;
                 Rejection gone = new Rejection.ChangesGone(section.first());
                 return Optional.of(new Outcome.Rejected<>(gone));
             }
-            List<Change<Payload>> matching = take(section);
-            if (!matching.isEmpty()) return Optional.of(response(matching));
-            if (section.changes().isEmpty()) return Optional.empty();
+            if (!take(section) || section.changes().size() < ChangeHistory.READ_MAX) break;
         }
+        if (matching.isEmpty()) return Optional.empty();
+        Outcome<Payload> response = response(matching);
+        matching.clear();
+        matchingBytes = 0;
+        return Optional.of(response);
     }
 
-    /** Collects as many matching changes as fit into one response, and advances the position. */
-    private List<Change<Payload>> take(ChangeHistory.Section<R> section) {
-        List<Change<Payload>> matching = new ArrayList<>();
-        long bytes = 0;
+    /**
+     * Collects the matching changes, and advances the position. False once the response is full.
+     */
+    private boolean take(ChangeHistory.Section<R> section) {
         for (KeptChange<R> kept : section.changes()) {
             Change<R> change = kept.change();
             Optional<R> what = watched.apply(change.what());
             if (what.isEmpty()) continue;
-            bytes += kept.bytes();
-            if (bytes > history.changeBytesMax()) {
+            matchingBytes += kept.bytes();
+            if (matchingBytes > history.changeBytesMax()
+                    || matching.size() == ChangeHistory.READ_MAX) {
                 next = change.at().index();
-                return matching;
+                return false;
             }
             matching.add(history.encoded(new Change<>(change.at(), what.get())));
         }
         next = section.next();
-        return matching;
+        return true;
     }
 
     @Override

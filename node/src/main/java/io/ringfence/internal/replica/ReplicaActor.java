@@ -102,6 +102,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final Retention retention;
     private final LogKeeper logKeeper;
     private final HeapReports heap;
+    private final ReplicaDisk disk;
     private VolatileState volatileState = VolatileState.NONE;
     private ReplicaClock clock = ReplicaClock.NONE;
 
@@ -143,7 +144,12 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.siblings = siblings;
         this.stateMachine = machine.stateMachine();
         this.changes = machine.changes();
-        this.chunks = SnapshotChunks.of(context, shared, storage);
+        this.disk =
+                new ReplicaDisk(
+                        NodeDisk.of(context.getSystem()),
+                        shared.group(),
+                        shared.entityFiles().map(EntityFiles::directory));
+        this.chunks = SnapshotChunks.of(context, shared, storage, disk);
         this.metrics = shared.metrics().replica();
         this.applier =
                 new Applier<>(
@@ -165,13 +171,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.removalDetector = new RemovalDetector(shared, siblings.router());
         NodeHeap nodeHeap = NodeHeap.of(context.getSystem());
         this.retention = storage.retention(context.getSystem().settings().config(), nodeHeap);
-        this.heap =
-                new HeapReports(
-                        nodeHeap,
-                        NodeDisk.of(context.getSystem()),
-                        shared.entityFiles().map(EntityFiles::directory));
-        this.logKeeper =
-                new LogKeeper(shared, nodeHeap, applier.taker(), shared.entityFiles().isPresent());
+        this.heap = new HeapReports(nodeHeap, disk);
+        this.logKeeper = new LogKeeper(shared, nodeHeap, applier.taker(), disk);
         this.rules = rules(shared);
     }
 
@@ -290,7 +291,10 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         deferred.ifPresent(context.getSelf()::tell);
         deferred = Optional.empty();
         changes.trim();
-        heap.onTick(state, !applier.isReadyForSnapshot() || volatileState.transfer().isPresent());
+        disk.report(
+                state,
+                applier.taker().writtenBytes(),
+                applier.isRestoring() ? state.snapshot() : volatileState.incoming());
         removalDetector
                 .poll(rules.liveLeader(state, volatileState).isPresent())
                 .ifPresent(siblings.group()::tell);

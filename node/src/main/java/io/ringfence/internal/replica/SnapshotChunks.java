@@ -55,6 +55,7 @@ final class SnapshotChunks {
     private final Executor executor;
     private final Consumer<Local> toRules;
     private final long fullBytes;
+    private final SnapshotRoom room;
     private final CompletableFuture<ChunkStore> store;
     private final AtomicBoolean storeClosed = new AtomicBoolean();
     private volatile boolean closed;
@@ -71,7 +72,9 @@ final class SnapshotChunks {
             Supplier<ChunkStore> opening,
             Executor executor,
             Consumer<Local> toRules,
-            long fullBytes) {
+            long fullBytes,
+            SnapshotRoom room) {
+        this.room = room;
         this.fullBytes = fullBytes;
         this.replica = replica;
         this.executor = executor;
@@ -87,7 +90,10 @@ final class SnapshotChunks {
     }
 
     static SnapshotChunks of(
-            ActorContext<ReplicaMessage> context, GroupContext shared, Storage storage) {
+            ActorContext<ReplicaMessage> context,
+            GroupContext shared,
+            Storage storage,
+            SnapshotRoom room) {
         ActorRef<ReplicaMessage> self = context.getSelf();
         SnapshotChunks chunks =
                 new SnapshotChunks(
@@ -95,12 +101,17 @@ final class SnapshotChunks {
                         storage.chunks(),
                         context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()),
                         message -> self.tell(new ReplicaMessage.Tell(message)),
-                        NodeHeap.of(context.getSystem()).reading().fullBytes());
+                        NodeHeap.of(context.getSystem()).reading().fullBytes(),
+                        room);
         shared.entityFiles()
                 .ifPresent(files -> files.repair().attach(chunks.store::join, chunks.toRules));
         // The actor system's threads may stop before the actor gets to close the store.
         context.getSystem().getWhenTerminated().thenRun(chunks::close);
         return chunks;
+    }
+
+    SnapshotRoom room() {
+        return room;
     }
 
     /** Wraps the failure, so that it is not mistaken for a damaged snapshot. */
@@ -218,11 +229,21 @@ final class SnapshotChunks {
                 stored -> new Local.ChunksFound(snapshot.id(), stored));
     }
 
+    /** Without room on the disk the chunk is dropped. The rules request it again. */
     void store(SnapshotId id, int chunk, Payload bytes) {
-        then(
-                "storing a chunk",
-                s -> s.write(ChunkNames.of(id), chunk, bytes),
-                done -> new Local.ChunkStored(id, chunk));
+        report("storing a chunk", s -> storeIfItFits(s, id, chunk, bytes));
+    }
+
+    private CompletionStage<Void> storeIfItFits(
+            ChunkStore into, SnapshotId id, int chunk, Payload bytes) {
+        ChunkedSnapshot name = ChunkNames.of(id);
+        Runnable tell = () -> toRules.accept(new Local.ChunkStored(id, chunk));
+        return CompletableFuture.supplyAsync(() -> room.fits(bytes.size(), name.bytes()), executor)
+                .thenCompose(
+                        fits ->
+                                fits
+                                        ? into.write(name, chunk, bytes).thenRun(tell)
+                                        : CompletableFuture.completedFuture(null));
     }
 
     /** Checks that the snapshot is complete, and matches the digest in its id. */

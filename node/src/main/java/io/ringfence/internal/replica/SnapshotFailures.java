@@ -62,6 +62,9 @@ final class SnapshotFailures {
             return "Check the disk of the data directory and its free space, and then take a"
                     + " snapshot";
         }
+        if (cause instanceof SnapshotRoom.Exhausted) {
+            return "Free or enlarge the disk, or delete data";
+        }
         if (cause instanceof OutOfMemoryError) return "Give the JVM more heap (-Xmx)";
         return CORRECT;
     }

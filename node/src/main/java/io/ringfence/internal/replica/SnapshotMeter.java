@@ -7,19 +7,35 @@ import java.util.Iterator;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** Counts how much of one snapshot was written and read back. Thread-safe. */
+/**
+ * Counts how much of one snapshot was written and read back, and ends it with {@link
+ * SnapshotRoom.Exhausted} before it takes the last space of the disk. Thread-safe.
+ */
 final class SnapshotMeter {
+    /** The disk is checked after this many bytes. */
+    private static final long CHECKED_BYTES = 1 << 20;
+
+    /** As many pages of entities, which are copied to their file while they are read back. */
+    private static final long CHECKED_RECORDS = 128;
+
     private final LogPosition at;
+    private final SnapshotRoom room;
     private final AtomicLong writtenBytes = new AtomicLong();
     private final AtomicLong writtenRecords = new AtomicLong();
     private final AtomicLong readRecords = new AtomicLong();
 
-    SnapshotMeter(LogPosition at) {
+    SnapshotMeter(LogPosition at, SnapshotRoom room) {
         this.at = at;
+        this.room = room;
+    }
+
+    private void requireRoom(long chunkBytes, long fileBytes) {
+        if (!room.fits(chunkBytes, fileBytes)) throw new SnapshotRoom.Exhausted();
     }
 
     /** The same records, which are counted as the writer takes them. */
     SnapshotRecords writing(SnapshotRecords records) {
+        requireRoom(CHECKED_BYTES, 0);
         Iterator<byte[]> counted =
                 new Iterator<>() {
                     @Override
@@ -30,7 +46,11 @@ final class SnapshotMeter {
                     @Override
                     public byte[] next() {
                         byte[] record = records.state().next();
-                        writtenBytes.addAndGet((long) Integer.BYTES + record.length);
+                        long before = writtenBytes.getAndAdd((long) Integer.BYTES + record.length);
+                        long after = writtenBytes.get();
+                        if (before / CHECKED_BYTES != after / CHECKED_BYTES) {
+                            requireRoom(CHECKED_BYTES + record.length, after);
+                        }
                         writtenRecords.incrementAndGet();
                         return record;
                     }
@@ -41,7 +61,7 @@ final class SnapshotMeter {
     /** Counts a record at each poll, see {@link SnapshotVerifier}. */
     BooleanSupplier reading(BooleanSupplier cancelled) {
         return () -> {
-            readRecords.incrementAndGet();
+            if (readRecords.incrementAndGet() % CHECKED_RECORDS == 0) requireRoom(0, CHECKED_BYTES);
             return cancelled.getAsBoolean();
         };
     }

@@ -110,6 +110,11 @@ final class SnapshotTaker {
         return latest.map(meter -> meter.work(last.map(Snapshot::bytes).orElse(0L)));
     }
 
+    /** What the snapshot in progress has written so far; 0 without one. */
+    long writtenBytes() {
+        return work(Optional.empty()).map(SnapshotPace.Work::writtenBytes).orElse(0L);
+    }
+
     boolean isIdle() {
         return unhandled == 0 && next.isEmpty();
     }
@@ -147,7 +152,7 @@ final class SnapshotTaker {
 
         Attempt(Request request) {
             this.request = request;
-            this.meter = new SnapshotMeter(request.at());
+            this.meter = new SnapshotMeter(request.at(), chunks.room());
             this.version = request.content().codec().version();
         }
 

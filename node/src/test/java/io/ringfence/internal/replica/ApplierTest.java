@@ -53,7 +53,8 @@ class ApplierTest {
                     () -> new MemoryChunks(config).open("counter", R1, Ownership.BY_DIRECTORY),
                     ForkJoinPool.commonPool(),
                     message -> {},
-                    /* fullBytes= */ 0);
+                    /* fullBytes= */ 0,
+                    (chunk, file) -> true);
     private final Applier<Long, String, Long> applier = applier();
 
     /** The state that was read last. */

@@ -59,6 +59,28 @@ class ChangeHistoryTest {
         assertThat(kept.read(Index.of(1)).first()).isEqualTo(Index.of(3));
     }
 
+    @Test
+    void oneResponseHasTheMatchesAmongManyOtherChanges() {
+        ChangeHistory<Long> kept =
+                new ChangeHistory<>(new Counter().codec(), 1 << 20, () -> 1 << 20);
+        for (long i = 1; i <= 1_000; i++) {
+            Optional<Long> change = Optional.of(i);
+            kept.add(EntryId.of(1, i), () -> change, e -> {});
+        }
+        kept.publishUpTo(EntryId.of(1, 1_000));
+        var request = new WatchFormat.ChangesWatch(Payload.EMPTY, Index.of(1));
+
+        var few =
+                new PendingChanges<>(
+                        kept, n -> Optional.of(n).filter(any -> n % 100 == 0), request);
+        var all = new PendingChanges<>(kept, Optional::of, request);
+
+        assertThat(WatchFormat.changes(few.poll().orElseThrow().orElseThrow()).changes())
+                .hasSize(10);
+        assertThat(WatchFormat.changes(all.poll().orElseThrow().orElseThrow()).next())
+                .isEqualTo(Index.of(ChangeHistory.READ_MAX + 1));
+    }
+
     private PendingWatch news(long from) {
         return machine.startWatch(
                 new WatchFormat.ChangesWatch(Payload.utf8("get"), Index.of(from)));

@@ -18,11 +18,14 @@ import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
+import io.ringfence.protocol.log.SpeculativeState;
+import io.ringfence.protocol.session.DecidingState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +83,43 @@ class EntityDecisionsTest {
     }
 
     @Test
+    void theEventsThatWaitFromAnEarlierDataFormatLoseTheirStatesAtItsActivation() {
+        var driver = new MachineDriver<>(shop, Feature.SHAPES.format());
+        Payload move = encoded(new Shop.Order.Move("1", Shop.Order.Status.FILLED));
+        driver.apply(
+                MachineDriver.replicated(driver.decide(driver.next(new Content.Command(move)))));
+        PendingEffects before = driver.machine().content().effects();
+        SpeculativeState leader =
+                driver.machine()
+                        .speculativeState(1_000, GroupMetrics.none().replica())
+                        .orElseThrow();
+        Entry activation = driver.next(new Content.VersionRaised(1, Feature.BARE_EVENTS.format()));
+
+        driver.machine().apply(activation);
+
+        PendingEffects after = driver.machine().content().effects();
+        assertThat(before.outbox("orders").oldest().orElseThrow().event().utf8())
+                .contains("status");
+        assertThat(after.outbox("orders").oldest().orElseThrow().event().utf8())
+                .contains("order/1", "Moved")
+                .doesNotContain("status");
+        assertThat(((DecidingState<?>) leader.after(activation)).effects()).isEqualTo(after);
+    }
+
+    @Test
+    void aDeletionThatWouldBeTooLargeLeavesOutItsFinalState() {
+        EntityMap placed = after(shop.empty(), new Shop.Order.Place("1", "a".repeat(200), 1));
+        var tight =
+                new EventDecider<>(shop, 200, GroupMetrics.none().replica(), Contexts.of(shop), 0);
+        Entry close = Entry.of(AT, 0, new Content.Command(encoded(new Shop.Order.Close("1"))));
+
+        var decision = tight.decide(placed, close, 1, FORMAT);
+
+        assertThat(decision.refusal()).isEmpty();
+        assertThat(shop.fold(placed, shop.decode(decision.events())).get("order/1")).isNull();
+    }
+
+    @Test
     void growthFollowsTheEncodedSize() {
         EntityMap placed = after(shop.empty(), new Shop.Order.Place("1", "tea", 1));
         EntityMap filled = after(placed, new Shop.Order.Move("1", Shop.Order.Status.FILLED));
@@ -88,5 +128,7 @@ class EntityDecisionsTest {
         assertThat(decider.growth(shop.empty(), placed)).isEqualTo(Growth.GROWS);
         assertThat(decider.growth(placed, filled)).isEqualTo(Growth.NONE);
         assertThat(decider.growth(filled, closed)).isEqualTo(Growth.SHRINKS);
+        assertThat(decider.growth(closed, after(closed, new Shop.Order.Close("1"))))
+                .isEqualTo(Growth.SHRINKS);
     }
 }

@@ -36,7 +36,8 @@ class HeapReportsTest {
                                     "ringfence.replica = r1, akka.actor.provider = local")));
     private final NodeHeap heap = NodeHeap.of(kit.system());
     private final HeapReports reports =
-            new HeapReports(heap, NodeDisk.of(kit.system()), Optional.empty());
+            new HeapReports(
+                    heap, new ReplicaDisk(NodeDisk.of(kit.system()), "g", Optional.empty()));
 
     @AfterEach
     void stop() {

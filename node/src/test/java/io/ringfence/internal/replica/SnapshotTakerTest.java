@@ -49,7 +49,8 @@ class SnapshotTakerTest {
                     () -> new MemoryChunks(config).open("counter", R1, Ownership.BY_DIRECTORY),
                     ForkJoinPool.commonPool(),
                     message -> {},
-                    /* fullBytes= */ 0);
+                    /* fullBytes= */ 0,
+                    (chunk, file) -> true);
     private final SnapshotTaker taker =
             new SnapshotTaker(chunks, replica.getRef(), GroupMetrics.none().replica());
 

@@ -41,6 +41,7 @@ public final class EffectsCodec {
                         .addAllOutboxes(effects.outboxes());
         if (effects.origin() != 0) record.setOrigin(effects.origin());
         effects.fired().ifPresent(record::setFired);
+        effects.cancelledOwner().ifPresent(record::setCancelledOwner);
         effects.acknowledged().ifPresent(a -> record.setAcknowledged(record(a)));
         effects.scheduled().forEach(timer -> record.addScheduled(record(timer)));
         effects.sent().forEach(sent -> record.addSent(record(sent)));
@@ -57,7 +58,8 @@ public final class EffectsCodec {
                 p.getScheduledList().stream().map(EffectsCodec::timer).toList(),
                 p.getOutboxesList(),
                 p.getOrigin(),
-                p.getSentList().stream().map(EffectsCodec::sent).toList());
+                p.getSentList().stream().map(EffectsCodec::sent).toList(),
+                p.hasCancelledOwner() ? Optional.of(p.getCancelledOwner()) : Optional.empty());
     }
 
     private static Proto.Sent record(Sent sent) {

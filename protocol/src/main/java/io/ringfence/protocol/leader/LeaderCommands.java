@@ -185,7 +185,7 @@ final class LeaderCommands {
                         new Content.Command(m.payload(), m.session(), metadata));
         SpeculativeState.Prepared prepared =
                 r.ahead().orElseThrow().decide(command, r.log().version(), r.log().format());
-        Optional<Rejection> full = prepared.awaitedUpgrade().map(Rejection.Overloaded::ofUpgrade);
+        Optional<Rejection> full = prepared.rejection();
         if (full.isEmpty()) full = frozen(step, prepared);
         if (full.isEmpty()) full = growth.rejection(step, m, prepared);
         if (full.isEmpty()) full = backPressure(step, prepared);
@@ -197,10 +197,11 @@ final class LeaderCommands {
             if (entries.activateEffects(step)) {
                 // Activating the data format took the command's entry id, so decide again.
                 propose(step, m, now(step));
-                return;
+            } else {
+                Rejection why = Rejection.Overloaded.ofUpgrade(LeaderVersions.withoutEffects(step));
+                step.act(new LeaderAction.Reject(m.request(), why));
             }
-            prepared =
-                    deciding(r).orElseThrow().refuse(command, LeaderVersions.withoutEffects(step));
+            return;
         }
         append(step, prepared);
         step.act(new LeaderAction.Accept(m.request(), command.id()));

@@ -62,7 +62,23 @@ final class LeaderGrowth {
         }
         Optional<String> timers = before.timerRefusal(after.effects());
         if (timers.isPresent()) return timers;
-        return refusal(step, () -> ofCommand(growth.get(), before, drained));
+        Content.Decided decided = (Content.Decided) prepared.entry().content();
+        timers = before.timerRefusalOfMessages(decided.effects(), after.effects());
+        if (timers.isPresent() && growth.get() == Growth.GROWS) return timers;
+        return refusal(
+                step,
+                () -> {
+                    Growth found = growth.get();
+                    boolean rewrites =
+                            found == Growth.NONE
+                                    && !decided.events().isEmpty()
+                                    && GroupHeap.of(step.state()).reading().disk().isPresent()
+                                    && before.machine().declaredGrowth(command, r.log().format())
+                                            != Growth.NONE;
+                    // An update of equal size needs no heap, but its entry takes the room of
+                    // deletes.
+                    return ofCommand(rewrites ? Growth.UNKNOWN : found, before, drained);
+                });
     }
 
     /** The outbox or the inbox whose event the entry decides; empty for a client's command. */
@@ -127,7 +143,7 @@ final class LeaderGrowth {
             return heap.replica()
                     + " is full: "
                     + reading.disk().get().describe()
-                    + ". Free or enlarge that disk, or delete entities and take a snapshot";
+                    + ". Free or enlarge that disk, or delete data";
         }
         String figures =
                 (heap.replica() + " is full: it has used " + reading.percent() + " % of its heap")

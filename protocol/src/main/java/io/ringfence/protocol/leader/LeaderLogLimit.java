@@ -136,6 +136,7 @@ final class LeaderLogLimit {
         }
         if (!isStuck(p)) return overloaded(WAIT, full + ", and waits for a snapshot");
         String cause = p.halted().isPresent() ? "it has halted" : "its snapshots fail";
+        cause += p.heap().reading().disk().map(disk -> " (" + disk.describe() + ")").orElse("");
         return overloaded(
                 step.settings().heartbeatMillis(),
                 full + ", because " + cause + ". The group's status says what to do");

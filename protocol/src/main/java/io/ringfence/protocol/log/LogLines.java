@@ -51,6 +51,8 @@ public final class LogLines {
         effects.acknowledged()
                 .ifPresent(a -> text.append(":acknowledged:" + a.outbox() + ":" + a.upTo()));
         for (String key : effects.cancelled()) text.append(":cancelled:").append(key(key));
+        effects.cancelledOwner()
+                .ifPresent(owner -> text.append(":cancelled-all:").append(key(owner)));
         for (ScheduledTimer timer : effects.scheduled()) {
             text.append(":scheduled:")
                     .append(key(timer.key()))

@@ -3,6 +3,7 @@ package io.ringfence.protocol.log;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.types.TypeReaders;
 import java.util.Optional;
 
@@ -30,10 +31,9 @@ public interface SpeculativeState {
      * An entry that is to be appended, and the state after it.
      *
      * @param entry has the command's id and time
-     * @param awaitedUpgrade present if the entry must not be appended, because a node could not
-     *     read it
+     * @param rejection present if the entry must not be appended, because a retry can succeed
      */
-    record Prepared(Entry entry, SpeculativeState after, Optional<String> awaitedUpgrade) {
+    record Prepared(Entry entry, SpeculativeState after, Optional<Rejection> rejection) {
         public Prepared(Entry entry, SpeculativeState after) {
             this(entry, after, Optional.empty());
         }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param fullBytes the mark above which the node is full; 0 if the marks are off
  * @param measuring whether the node may be full without knowing it yet. Only a leader on the same
  *     node is told, and waits
- * @param disk present if the level is that of the disk which holds the group's entities
+ * @param disk present if the level is that of the node's disk
  */
 public record HeapReading(
         HeapLevel level,
@@ -29,7 +29,7 @@ public record HeapReading(
                     + directory
                     + " has "
                     + (freeBytes >> 20)
-                    + " MiB free, and snapshots of the entities need "
+                    + " MiB free, and snapshots and the database need "
                     + (neededBytes >> 20)
                     + " MiB";
         }

@@ -273,4 +273,9 @@ public record VolatileState(
     boolean isOf(LeaderId by, Term in) {
         return leader.isPresent() && leader.get().equals(by) && term.equals(in);
     }
+
+    /** The snapshot that the replica is receiving. */
+    public Optional<Snapshot> incoming() {
+        return transfer.map(IncomingSnapshot::snapshot);
+    }
 }

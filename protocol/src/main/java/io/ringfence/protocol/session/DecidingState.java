@@ -109,6 +109,16 @@ public record DecidingState<S>(
             return EffectsLimits.NONE;
         }
 
+        /** What an outbox holds of an event. Equal on all replicas. */
+        default Payload published(Payload event, int format) {
+            return event;
+        }
+
+        /** What the timers take in the fullest partition of this group that the node has. */
+        default long timerBytesOfPartitions() {
+            return 0;
+        }
+
         /** For the keys of the events that this leader publishes: random, and never 0. */
         default long origin() {
             return 1;
@@ -132,14 +142,17 @@ public record DecidingState<S>(
     public Prepared decide(Entry command, int version, int format) {
         Optional<Envelope> envelope = Envelope.of(command.metadata());
         if (envelope.isPresent()) return receive(command, envelope.get(), version);
-        return once(
-                command,
-                () ->
-                        checked(
-                                readable(machine.decide(state, command, version, format)),
-                                command.metadata(),
-                                "",
-                                0));
+        InSession session = ((Content.Command) command.content()).session().orElse(null);
+        Sessions admitted = sessions;
+        if (session != null) {
+            Sessions.Verdict verdict = sessions.admit(session, steadyMillis(command));
+            admitted = verdict.after();
+            if (!(verdict instanceof Sessions.Verdict.Execute)) {
+                return repeated(command, session, admitted);
+            }
+        }
+        EncodedDecision<S> decision = readable(machine.decide(state, command, version, format));
+        return decided(command, decision, admitted, Optional.ofNullable(session));
     }
 
     @Override
@@ -174,7 +187,7 @@ public record DecidingState<S>(
                 envelope.version() == Envelope.NO_COMMAND
                         ? withoutEvents(EntryEffects.NONE)
                         : readable(withoutReply(machine.decide(state, command, version, format)));
-        if (decision.awaitsUpgrade()) return new Prepared(message, this, decision.refusal());
+        if (decision.awaitsUpgrade()) return new Prepared(message, this, rejection(decision));
         EntryEffects result =
                 decision.refusal()
                         .map(why -> EntryEffects.NONE.sending(List.of(Sent.parked(payload, why))))
@@ -235,32 +248,31 @@ public record DecidingState<S>(
         return machine.isLoaded(state, effects.nextTimer().orElseThrow());
     }
 
-    /** Rejects the command, as if the state machine had done so. */
-    public Prepared refuse(Entry command, String why) {
-        return once(command, () -> EncodedDecision.refused(why, state));
-    }
-
-    private Prepared once(Entry command, Supplier<EncodedDecision<S>> deciding) {
-        InSession session = ((Content.Command) command.content()).session().orElse(null);
-        if (session == null) return decided(command, deciding.get(), sessions, Optional.empty());
-        Sessions.Verdict verdict = sessions.admit(session, steadyMillis(command));
-        if (verdict instanceof Sessions.Verdict.Execute) {
-            return decided(command, deciding.get(), verdict.after(), Optional.of(session));
-        }
+    private Prepared repeated(Entry command, InSession session, Sessions admitted) {
         // Every replica gets the original outcome, or the rejection, from its own sessions.
         Content none =
                 new Content.Decided(
                         List.of(), Payload.EMPTY, Optional.empty(), Optional.of(session));
-        return new Prepared(with(command, none), with(state, verdict.after()));
+        return new Prepared(with(command, none), with(state, admitted));
     }
 
     private Prepared decided(
             Entry command,
-            EncodedDecision<S> decision,
+            EncodedDecision<S> made,
             Sessions admitted,
             Optional<InSession> session) {
-        if (decision.awaitsUpgrade()) return new Prepared(command, this, decision.refusal());
+        if (made.awaitsUpgrade()) return new Prepared(command, this, rejection(made));
         Metadata metadata = command.metadata();
+        Optional<Rejection> noRoom = outboxRejection(made, metadata, "", 0);
+        EncodedDecision<S> decision = made;
+        if (noRoom.isPresent()) {
+            if (noRoom.get() instanceof Rejection.Overloaded) {
+                return new Prepared(command, this, noRoom);
+            }
+            decision =
+                    EncodedDecision.refused(noRoom.get().reason(), state)
+                            .withCommandType(made.commandType());
+        }
         Content.Decided content = content(decision, session, decision.effects(), metadata);
         Remembered what = Remembered.of(command.id(), content);
         Sessions after = session.map(s -> admitted.remember(s, what)).orElse(admitted);
@@ -288,32 +300,58 @@ public record DecidingState<S>(
         Entry entry = Entry.of(id, stampMillis, content).attachDecoded(decision.decoded());
         PendingEffects pending =
                 effects.after(
-                        id, stampMillis, content.events(), content.effects(), content.metadata());
+                        id,
+                        stampMillis,
+                        published(content.events(), content.effects()),
+                        content.effects(),
+                        content.metadata());
         return new Prepared(
                 entry,
                 new DecidingState<>(
                         machine, decision.after(), after, format, pending, stepsMillis));
     }
 
+    private List<Payload> published(List<Payload> events, EntryEffects decided) {
+        return decided.published(events, event -> machine.published(event, format));
+    }
+
+    /** Empty unless the decision is a refusal. */
+    private static Optional<Rejection> rejection(EncodedDecision<?> decision) {
+        return decision.refusal()
+                .map(
+                        why ->
+                                decision.awaitsUpgrade()
+                                        ? Rejection.Overloaded.ofUpgrade(why)
+                                        : new Rejection.Failed(why));
+    }
+
     /**
-     * Turns a decision that publishes to a full outbox into a rejection.
+     * Why an outbox has no room for the events of the decision.
      *
      * @param drained the outbox from which the same entry removes {@code freedBytes}. A parked
      *     message is accepted work, and has no limit
      */
-    private EncodedDecision<S> checked(
+    private Optional<Rejection> outboxRejection(
             EncodedDecision<S> decision, Metadata metadata, String drained, long freedBytes) {
         List<String> outboxes = decision.effects().outboxes();
-        if (outboxes.isEmpty() || Envelope.holdsCommands(drained)) return decision;
+        if (outboxes.isEmpty() || Envelope.holdsCommands(drained)) return Optional.empty();
         long bytes = 0;
-        for (Payload event : decision.events()) bytes += OutboxEvent.sizeBytes(event, metadata);
-        return machine.limits()
-                .outboxRefusal(effects, outboxes, bytes, drained, freedBytes)
-                .map(
-                        why ->
-                                EncodedDecision.refused(why, state)
-                                        .withCommandType(decision.commandType()))
-                .orElse(decision);
+        for (Payload event : published(decision.events(), decision.effects())) {
+            bytes += OutboxEvent.sizeBytes(event, metadata);
+        }
+        return machine.limits().outboxRejection(effects, outboxes, bytes, drained, freedBytes);
+    }
+
+    /**
+     * Why the messages of a decision might find no room for their timers. A message never waits for
+     * that room, so its sender does. A decision that frees timers may send.
+     */
+    public Optional<String> timerRefusalOfMessages(EntryEffects decided, PendingEffects after) {
+        if (decided.sent().isEmpty() || after.timers().size() < effects.timers().size()) {
+            return Optional.empty();
+        }
+        long timerBytes = Math.max(effects.timerBytes(), machine.timerBytesOfPartitions());
+        return machine.limits().timerRefusalOfMessages(timerBytes, effects);
     }
 
     /** Why there is no room for those timers in place of the current ones. */
@@ -341,17 +379,15 @@ public record DecidingState<S>(
             Function<Supplier<Growth>, Optional<String>> refusal) {
         ScheduledTimer timer = effects.nextTimer().orElseThrow();
         EncodedDecision<S> made =
-                checked(
-                        readable(
-                                machine.onTimer(
-                                        state, timer.key(), id, stampMillis, version, format)),
-                        Metadata.NONE,
-                        "",
-                        0);
+                readable(machine.onTimer(state, timer.key(), id, stampMillis, version, format));
         Supplier<Growth> growth =
                 () -> growth(made.after(), made.effects().firing(timer.key(), stampMillis));
         EncodedDecision<S> decision =
                 made.refusal()
+                        .or(
+                                () ->
+                                        outboxRejection(made, Metadata.NONE, "", 0)
+                                                .map(Rejection::reason))
                         .or(() -> timerRefusal(timer, made.effects()))
                         .or(() -> messageRefusal(made.effects(), true))
                         .or(() -> refusal.apply(growth))
@@ -403,19 +439,12 @@ public record DecidingState<S>(
             EncodedDecision<S> made =
                     forwarded(outbox, command.get())
                             .orElseGet(() -> machine.decide(state, entry, version, format));
-            decision =
-                    checked(
-                            readable(withoutReply(made)),
-                            metadata,
-                            outbox,
-                            event.get().sizeBytes());
-        }
-        if (decision.refusal().isPresent()) {
-            String why = decision.refusal().get();
-            return new Acknowledged.Rejected(
-                    decision.awaitsUpgrade()
-                            ? Rejection.Overloaded.ofUpgrade(why)
-                            : new Rejection.Failed(why));
+            decision = readable(withoutReply(made));
+            Optional<Rejection> why = rejection(decision);
+            if (why.isEmpty()) {
+                why = outboxRejection(decision, metadata, outbox, event.get().sizeBytes());
+            }
+            if (why.isPresent()) return new Acknowledged.Rejected(why.get());
         }
         EntryEffects result = decision.effects().acknowledging(acknowledgement);
         Content.Decided content = content(decision, Optional.empty(), result, metadata);
@@ -471,8 +500,12 @@ public record DecidingState<S>(
             return with(state, sessions.close(c.session()));
         }
         if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
+            PendingEffects bare =
+                    Feature.BARE_EVENTS.isActive(format)
+                            ? effects
+                            : effects.mapEvents(event -> machine.published(event, c.format()));
             DecidingState<S> raised =
-                    new DecidingState<>(machine, state, sessions, c.format(), effects, stepsMillis);
+                    new DecidingState<>(machine, state, sessions, c.format(), bare, stepsMillis);
             return c.reorders() ? machine.upgraded(raised) : raised;
         }
         if (entry.content() instanceof Content.ClockStep c) {

@@ -1,5 +1,6 @@
 package io.ringfence.protocol.session;
 
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.Envelope;
@@ -51,12 +52,13 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
     }
 
     /**
-     * Why a decision may not add that many bytes to each of those outboxes.
+     * Why a decision may not add that many bytes to each of those outboxes. The rejection is {@code
+     * Overloaded} if deliveries will make room.
      *
      * @param drained the outbox whose event the same entry removes; empty without one
      * @param freedBytes the size of that event
      */
-    Optional<String> outboxRefusal(
+    Optional<Rejection> outboxRejection(
             PendingEffects pending,
             List<String> names,
             long bytes,
@@ -80,15 +82,20 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
                 if (++count > OUTBOXES_MAX) return Optional.of(oneTooMany(name));
                 fits = mayOverdraw(after);
             } else if (outbox.sizeBytes() >= limit) {
-                return Optional.of("the outbox " + name + " is full: " + usage(outbox, limit));
+                return Optional.of(
+                        OutboxQueue.overloaded(name, " is full: " + usage(outbox, limit)));
             } else {
                 fits = after - limit <= limit / 3;
             }
             if (fits) continue;
-            return Optional.of(
-                    ("the outbox " + name + " has no room for the " + bytes + " bytes of this")
-                            + (" decision: " + usage(outbox, limit))
-                            + ". Publish fewer events at a time, or raise the limit");
+            String why =
+                    (" has no room for the " + bytes + " bytes of this decision: ")
+                            + usage(outbox, limit)
+                            + ". Publish fewer events at a time, or raise the limit";
+            // A handler that waited for its own outbox would wait for itself.
+            boolean temporary = mayOverdraw(bytes) && !name.equals(drained);
+            Rejection overloaded = OutboxQueue.overloaded(name, why);
+            return Optional.of(temporary ? overloaded : new Rejection.Failed(overloaded.reason()));
         }
         return Optional.empty();
     }
@@ -101,9 +108,12 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
         return pending.written().keySet().stream().anyMatch(Envelope::isInbox);
     }
 
-    private static String oneTooMany(String name) {
-        return ("the outbox " + name + " cannot be used: at most " + OUTBOXES_MAX)
-                + " outboxes may contain events at a time";
+    private static Rejection oneTooMany(String name) {
+        return OutboxQueue.overloaded(
+                name,
+                " cannot be used: at most "
+                        + OUTBOXES_MAX
+                        + " outboxes may contain events at a time");
     }
 
     private String usage(OutboxQueue outbox, long limit) {
@@ -177,6 +187,19 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
     /** Whether the outbox holds more than clients and timers can have put there. */
     public boolean isOverfilled(OutboxQueue outbox) {
         return outbox.sizeBytes() / 2 >= outboxBytes;
+    }
+
+    /**
+     * Why no further message may be sent to partitions whose timers take that much. Each waiting
+     * message may schedule a timer, which is about as large as the message.
+     */
+    Optional<String> timerRefusalOfMessages(long takenBytes, PendingEffects pending) {
+        if (takenBytes < timerBytes - timerBytes / 4
+                || takenBytes + pending.messageBytes() < timerBytes) return Optional.empty();
+        return Optional.of(
+                "the timers are full, and the messages of this command may add more: the timers"
+                        + (" of a partition take " + takenBytes + " bytes, and the limit is ")
+                        + (timerBytes + " bytes. Cancel timers, or raise ringfence.heap.budget"));
     }
 
     /** Why a decision may not add to those timers. */

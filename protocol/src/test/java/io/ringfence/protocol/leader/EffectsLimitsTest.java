@@ -35,10 +35,10 @@ class EffectsLimitsTest {
 
     /** Returns the first rejection. */
     private String fill(String outbox) {
-        while (group.commit().submit("publish " + outbox).refusal().isEmpty()) {
+        while (group.commit().submit("publish " + outbox).rejections().isEmpty()) {
             assertThat(bytes(outbox)).isLessThan(LIMIT + EVENT_BYTES);
         }
-        return group.refusal().orElseThrow();
+        return group.rejections().get(0).reason();
     }
 
     /** Gives up all waiting events, and returns the stored errors. */
@@ -67,7 +67,7 @@ class EffectsLimitsTest {
 
         assertThat(bytes("b")).isBetween(7_500L, 7_500L + EVENT_BYTES);
         assertThat(group.pending().outboxBytes()).isLessThan(SHARE);
-        assertThat(group.submit("publish d").refusal()).isEmpty();
+        assertThat(group.submit("publish d").rejections()).isEmpty();
         assertThat(group.acknowledge("a", group.oldest("a"), "publish b").rejections()).isEmpty();
     }
 
@@ -81,7 +81,7 @@ class EffectsLimitsTest {
             assertThat(errors.get(1)).isEqualTo(ERROR);
             assertThat(errors.get(39)).matches("e{200,}\\.\\.\\.");
             assertThat(bytes("a")).isLessThanOrEqualTo(LIMIT);
-            assertThat(group.submit("publish b").refusal()).isEmpty();
+            assertThat(group.submit("publish b").rejections()).isEmpty();
             EventId all = EventId.endOf(group.last().id());
             group.send(Acknowledgement.of(Acknowledgement.Kind.RETRY_ALL, "a", all));
         }
@@ -108,11 +108,14 @@ class EffectsLimitsTest {
         Metadata large = Metadata.of(Map.of("note", "n".repeat(500)));
         group.submit("publish a");
 
-        assertThat(group.submit("publish a 200 times").refusal().orElseThrow())
+        assertThat(group.submit("publish a 200 times").rejections())
+                .singleElement()
+                .isInstanceOf(Rejection.Overloaded.class)
+                .asString()
                 .contains("the outbox a has no room for", "Publish fewer events");
-        assertThat(group.submit("publish a 40 times", large).refusal()).isPresent();
+        assertThat(group.submit("publish a 40 times", large).rejections()).hasSize(1);
         assertThat(group.submit("publish empty 500 times").refusal()).isPresent();
-        assertThat(group.submit("publish empty 200 times").refusal()).isEmpty();
+        assertThat(group.submit("publish empty 200 times").rejections()).isEmpty();
     }
 
     @Test
@@ -130,7 +133,7 @@ class EffectsLimitsTest {
 
         assertThat(accepted).as("more than the outbox held").isGreaterThan(LIMIT / EVENT_BYTES);
         assertThat(group.acknowledge("a", group.oldest("a"), "publish a").rejections()).isEmpty();
-        assertThat(group.submit("publish b", "publish b").refusal()).isEmpty();
+        assertThat(group.submit("publish b", "publish b").rejections()).isEmpty();
     }
 
     @Test
@@ -169,10 +172,12 @@ class EffectsLimitsTest {
         EffectsFixture group = new EffectsFixture();
         for (int i = 0; i < EffectsLimits.OUTBOXES_MAX; i++) group.submit("publish o" + i).commit();
 
-        assertThat(group.submit("publish new").refusal().orElseThrow())
+        assertThat(group.submit("publish new").rejections())
+                .singleElement()
+                .asString()
                 .contains("at most 256 outboxes");
-        assertThat(group.submit("publish o1").refusal()).isEmpty();
+        assertThat(group.submit("publish o1").rejections()).isEmpty();
         group.acknowledge("o0", group.oldest("o0"), "");
-        assertThat(group.submit("publish new").refusal()).isEmpty();
+        assertThat(group.submit("publish new").rejections()).isEmpty();
     }
 }

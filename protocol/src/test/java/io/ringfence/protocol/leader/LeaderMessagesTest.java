@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LeaderMessagesTest {
     /** One message of 1,000 bytes fills the room of its receiver, and four fill an outbox. */
     private final EffectsFixture group =
-            EffectsFixture.ofPartition(new EffectsLimits(4_000, 5_000, 100));
+            EffectsFixture.ofPartition(new EffectsLimits(4_000, 5_000, 10_000));
 
     private List<Rejection> receive(String command) {
         EventId last = group.pending().written(Envelope.inboxFrom(7));
@@ -55,18 +55,36 @@ class LeaderMessagesTest {
         receive(20, "send 1 1000");
 
         assertThat(group.submit("send 2 100", "send 2 100").rejections()).isEmpty();
-        assertThat(group.submit("publish out").refusal()).isEmpty();
+        assertThat(group.submit("publish out").rejections()).isEmpty();
     }
 
     @Test
     void aMessageWaitsNeitherForParkedMessagesNorForOutboxesNorForTimers() {
         receive(30, "fail");
         receive(30, "publish out");
-        receive(1, "schedule a 9000");
-        receive(1, "schedule b 9000");
+        for (int i = 0; i < 70; i++) receive(1, "schedule t" + i + " 9000");
 
         assertThat(group.pending().outbox(Envelope.PARKED).deadLetters()).hasSize(30);
-        assertThat(group.submit("publish out").refusal().orElseThrow()).contains("is full");
+        assertThat(group.submit("publish out").rejections())
+                .singleElement()
+                .asString()
+                .contains("is full");
+    }
+
+    /** A timer takes 166 bytes, and a message 257. */
+    @Test
+    void clientsStopSendingBeforeTheirMessagesCouldPassTheLimitOfTimers() {
+        for (int i = 10; i < 67; i++) receive(1, "schedule t" + i + " 9000");
+        assertThat(group.submit("send 1 1", "send 2 1", "send 3 1").rejections()).isEmpty();
+
+        assertThat(group.submit("send 4 1").rejections())
+                .singleElement()
+                .matches(Rejection::full)
+                .asString()
+                .contains("the timers are full");
+        assertThat(group.submit("send 4 1 SHRINKS").rejections()).isEmpty();
+        assertThat(group.submit("send 4 1 harmless").rejections()).isEmpty();
+        assertThat(receive("send 4 1")).isEmpty();
     }
 
     /** The receiver 1 is backed up. */

@@ -33,11 +33,14 @@ class LeaderOutboxTest {
     void aFullOutboxRejectsOnlyItsOwnDecisions() {
         group.submit("publish out", "publish out", "publish out");
 
-        assertThat(group.submit("publish out").refusal().orElseThrow())
+        assertThat(group.submit("publish out").rejections())
+                .singleElement()
+                .matches(each -> each instanceof Rejection.Overloaded && !each.full())
+                .asString()
                 .contains(
                         "the outbox out is full", "3 undelivered events", "ringfence.outbox.size");
-        assertThat(group.submit("publish other").refusal()).isEmpty();
-        assertThat(group.submit("plain").refusal()).isEmpty();
+        assertThat(group.submit("publish other").rejections()).isEmpty();
+        assertThat(group.submit("plain").rejections()).isEmpty();
         assertThat(group.pending().outbox("out").size()).isEqualTo(3);
     }
 

@@ -172,12 +172,15 @@ class LeaderTimersTest {
     void anEffectIsRejectedUntilEveryMemberSupportsIt() {
         EffectsFixture mixed = new EffectsFixture(new Program(false, 1, 1), true);
 
-        assertThat(mixed.submit("schedule a 100").refusal().orElseThrow())
+        assertThat(mixed.submit("schedule a 100").rejections())
+                .singleElement()
+                .matches(Rejection::awaitsUpgrade)
+                .asString()
                 .contains("data format 2", "waiting for r3");
-        assertThat(mixed.submit("plain").refusal()).isEmpty();
+        assertThat(mixed.submit("plain").rejections()).isEmpty();
         assertThat(mixed.pending().isEmpty()).isTrue();
 
         mixed.leader.streamUnknown(R3).opened(asVoter(R3), "5/4", EffectsFixture.KNOWS);
-        assertThat(mixed.submit("schedule a 100").refusal()).isEmpty();
+        assertThat(mixed.submit("schedule a 100").rejections()).isEmpty();
     }
 }

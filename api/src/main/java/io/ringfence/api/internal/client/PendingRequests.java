@@ -5,6 +5,7 @@ import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.OutboxQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -250,7 +251,9 @@ public final class PendingRequests<T> {
             return false;
         }
         // Room may never come, and the session acknowledges nothing past a command that waits.
-        if (o.rejection().full() || o.rejection() instanceof Rejection.SessionsFull) {
+        if (o.rejection().full()
+                || o.rejection() instanceof Rejection.SessionsFull
+                || OutboxQueue.isCauseOf(o.rejection())) {
             return pending.sent() <= DOUBLINGS_MAX;
         }
         return o.rejection() instanceof Rejection.Overloaded;

@@ -17,8 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
-/** Numbers the commands of one session, and acknowledges those that have an outcome. */
+/**
+ * Sends the commands of one session. Within its timeout, a command waits for the session to open,
+ * for a place in the {@link SessionWindow}, and for the end of a temporary rejection.
+ */
 public final class SessionRequester<C, R> implements GroupSession<C, R> {
     /** Opening continues when its first caller has given up, and the next one uses the session. */
     private static final Duration OPEN_TIMEOUT = Duration.ofDays(1);
@@ -28,30 +32,39 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     /** Equal only to itself, like its stage. */
     private record Waiting(CompletableFuture<Outcome<OpenedSession>> open, long bytes) {}
 
-    private final Requester<C, R> requester;
-    private final UpgradeWaits upgrade;
+    /** {@code number} is 0 for the first attempt. */
+    private record Attempt<C>(C command, Metadata metadata, Deadline deadline, int number) {
+        Attempt<C> next() {
+            return new Attempt<>(command, metadata, deadline, number + 1);
+        }
+    }
 
-    /** In the order of their numbers. */
-    private final Set<Long> outstanding = new LinkedHashSet<>();
+    private final Requester<C, R> requester;
+    private final SessionWindow window = new SessionWindow();
 
     /** The commands that wait for the session to open, in order. */
     private final Set<Waiting> waiting = new LinkedHashSet<>();
 
+    /** The commands that wait for a place in the window, in order. */
+    private final Set<CompletableFuture<InSession>> unnumbered = new LinkedHashSet<>();
+
     private final long waitingBytesMax;
+
+    // Of all commands that wait here, also for their next attempt.
     private long waitingBytes;
+    private int waitingCount;
+
     private CompletableFuture<Outcome<OpenedSession>> opening;
     private Optional<Rejection> closedWith = Optional.empty();
-    private long last;
 
     /** Null until the commands that waited for the session have been sent. */
     private volatile OpenedSession opened;
 
     /**
-     * @param waitingBytesMax the limit for the commands that wait for the session to open
+     * @param waitingBytesMax the limit for the commands that wait
      */
     public SessionRequester(Requester<C, R> requester, long waitingBytesMax) {
         this.requester = requester;
-        this.upgrade = new UpgradeWaits(requester.callbacks());
         this.waitingBytesMax = waitingBytesMax;
     }
 
@@ -72,15 +85,22 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     /** For a command that is already observed, and has spent some of its time. */
     public CompletionStage<Outcome<R>> submit(C command, Metadata metadata, Deadline deadline) {
         OpenedSession known = opened;
-        if (known != null) return send(known, command, metadata, deadline);
+        if (known != null) return send(known, new Attempt<>(command, metadata, deadline, 0));
         return requester
                 .callbacks()
                 .until(deadline, awaitOpen(command), null)
                 .thenCompose(
-                        open ->
-                                open instanceof Outcome.Done<OpenedSession> o
-                                        ? send(o.result(), command, metadata, deadline)
-                                        : rejected(notSent(open, deadline)));
+                        open -> afterOpening(open, new Attempt<>(command, metadata, deadline, 0)));
+    }
+
+    private CompletionStage<Outcome<R>> afterOpening(
+            Outcome<OpenedSession> open, Attempt<C> first) {
+        if (open instanceof Outcome.Done<OpenedSession> o) return send(o.result(), first);
+        return retry(
+                first.command(),
+                SessionRetries.pauseAfterOpening(open, first.deadline().left()),
+                () -> submit(first.command(), first.metadata(), first.deadline()),
+                new Outcome.Rejected<>(notSent(open, first.deadline())));
     }
 
     /** If the session has expired, the command was not applied, and another session may retry. */
@@ -96,13 +116,8 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         Waiting one = new Waiting(new CompletableFuture<>(), requester.waitingBytes(command));
         synchronized (this) {
             if (started.isDone()) return started;
-            if (waitingBytes >= waitingBytesMax) {
-                return CompletableFuture.completedFuture(
-                        WaitingBytes.overloaded(
-                                "commands", waiting.size(), waitingBytes, RETRY_MILLIS));
-            }
+            if (!reserve(one.bytes())) return CompletableFuture.completedFuture(noRoomToWait());
             waiting.add(one);
-            waitingBytes += one.bytes();
         }
         one.open().thenRun(() -> forget(one));
         return one.open();
@@ -110,7 +125,23 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
 
     private synchronized void forget(Waiting one) {
         waiting.remove(one);
-        waitingBytes -= one.bytes();
+        free(one.bytes());
+    }
+
+    private synchronized boolean reserve(long bytes) {
+        if (waitingBytes >= waitingBytesMax) return false;
+        waitingBytes += bytes;
+        waitingCount++;
+        return true;
+    }
+
+    private synchronized void free(long bytes) {
+        waitingBytes -= bytes;
+        waitingCount--;
+    }
+
+    private synchronized <T> Outcome<T> noRoomToWait() {
+        return WaitingBytes.overloaded("commands", waitingCount, waitingBytes, RETRY_MILLIS);
     }
 
     private void release(Outcome<OpenedSession> outcome) {
@@ -196,50 +227,113 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                         : "no session was opened within " + deadline.timeout().toMillis() + " ms");
     }
 
-    private CompletionStage<Outcome<R>> send(
-            OpenedSession open, C command, Metadata metadata, Deadline deadline) {
+    private CompletionStage<Outcome<R>> send(OpenedSession open, Attempt<C> attempt) {
         Optional<InSession> numbered;
         synchronized (this) {
             if (closedWith.isPresent()) return rejected(closedWith.get());
-            numbered = number(open);
+            numbered = unnumbered.isEmpty() ? window.next(open) : Optional.empty();
         }
-        if (numbered.isEmpty()) return rejected(new Rejection.Overloaded(RETRY_MILLIS));
-        InSession session = numbered.get();
+        return numbered.isPresent()
+                ? send(open, attempt, numbered.get())
+                : sendLater(open, attempt);
+    }
+
+    private CompletionStage<Outcome<R>> sendLater(OpenedSession open, Attempt<C> attempt) {
+        long bytes = requester.waitingBytes(attempt.command());
+        CompletableFuture<InSession> place = new CompletableFuture<>();
+        synchronized (this) {
+            if (!reserve(bytes)) return CompletableFuture.completedFuture(noRoomToWait());
+            unnumbered.add(place);
+            fillWindow(open);
+        }
+        requester.callbacks().completeAfter(place, null, attempt.deadline().left().toNanos());
+        return place.thenCompose(
+                number -> {
+                    Optional<Rejection> closed;
+                    synchronized (this) {
+                        unnumbered.remove(place);
+                        free(bytes);
+                        closed = closedWith;
+                    }
+                    if (number == null) return rejected(new Rejection.Overloaded(RETRY_MILLIS));
+                    if (closed.isEmpty()) return send(open, attempt, number);
+                    release(open, number, false);
+                    return rejected(closed.get());
+                });
+    }
+
+    /** Each command continues in a callback of its own, and not while this object is locked. */
+    private synchronized void fillWindow(OpenedSession open) {
+        while (!unnumbered.isEmpty()) {
+            InSession number = window.next(open).orElse(null);
+            if (number == null) return;
+            CompletableFuture<InSession> place = unnumbered.iterator().next();
+            unnumbered.remove(place);
+            requester
+                    .callbacks()
+                    .afterOutcomes(
+                            () -> {
+                                if (!place.complete(number)) release(open, number, false);
+                            });
+        }
+    }
+
+    private synchronized void release(OpenedSession open, InSession number, boolean overflowed) {
+        window.release(number, overflowed);
+        fillWindow(open);
+    }
+
+    private CompletionStage<Outcome<R>> send(
+            OpenedSession open, Attempt<C> attempt, InSession number) {
         return requester
-                .command(command, numbered, metadata, deadline.left())
-                .thenCompose(
-                        outcome -> {
-                            onOutcome(session, outcome);
-                            if (!(outcome instanceof Outcome.Rejected<R> o
-                                    && o.rejection().awaitsUpgrade())) {
-                                return CompletableFuture.completedFuture(outcome);
-                            }
-                            return upgrade.pause(deadline)
-                                    .thenCompose(
-                                            again ->
-                                                    again
-                                                            ? send(
-                                                                    open, command, metadata,
-                                                                    deadline)
-                                                            : CompletableFuture.completedFuture(
-                                                                    outcome));
-                        });
+                .command(
+                        attempt.command(),
+                        Optional.of(number),
+                        attempt.metadata(),
+                        attempt.deadline().left())
+                .thenCompose(outcome -> onOutcome(open, attempt, number, outcome));
     }
 
-    /** Empty when as many are outstanding as the replicas remember. */
-    private Optional<InSession> number(OpenedSession open) {
-        long lowest = outstanding.isEmpty() ? last + 1 : outstanding.iterator().next();
-        if (last + 1 - lowest >= open.outstandingMax()) return Optional.empty();
-        outstanding.add(++last);
-        return Optional.of(new InSession(open.id(), last, lowest));
-    }
-
-    private synchronized void onOutcome(InSession session, Outcome<R> outcome) {
-        outstanding.remove(session.sequence());
-        if (outcome instanceof Outcome.Rejected<R> rejected
-                && rejected.rejection() instanceof Rejection.SessionExpired) {
-            closedWith = Optional.of(rejected.rejection());
-            requester.sessions().remove(session.session());
+    private CompletionStage<Outcome<R>> onOutcome(
+            OpenedSession open, Attempt<C> attempt, InSession number, Outcome<R> outcome) {
+        if (!(outcome instanceof Outcome.Rejected<R> rejected)) {
+            release(open, number, false);
+            return CompletableFuture.completedFuture(outcome);
         }
+        Optional<Duration> pause;
+        synchronized (this) {
+            if (hasExpired(outcome)) {
+                closedWith = Optional.of(rejected.rejection());
+                requester.sessions().remove(number.session());
+            }
+            release(open, number, rejected.rejection() instanceof Rejection.SessionsFull);
+            pause =
+                    SessionRetries.pause(
+                            outcome, attempt.number(), waitingCount, attempt.deadline().left());
+        }
+        return retry(
+                attempt.command(),
+                pause,
+                () -> send(open, attempt.next()),
+                SessionRetries.last(outcome));
+    }
+
+    /** Gives {@code otherwise} without a pause, or without room to wait. */
+    private CompletionStage<Outcome<R>> retry(
+            C command,
+            Optional<Duration> pause,
+            Supplier<CompletionStage<Outcome<R>>> again,
+            Outcome<R> otherwise) {
+        if (pause.isEmpty()) return CompletableFuture.completedFuture(otherwise);
+        if (pause.get().isZero()) return again.get();
+        long bytes = requester.waitingBytes(command);
+        if (!reserve(bytes)) return CompletableFuture.completedFuture(otherwise);
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        requester.callbacks().completeAfter(over, null, pause.get().toNanos());
+        return over.thenCompose(
+                none -> {
+                    free(bytes);
+                    return again.get();
+                });
     }
 }

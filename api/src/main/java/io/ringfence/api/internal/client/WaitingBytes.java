@@ -17,6 +17,9 @@ public final class WaitingBytes {
     private static final int SMALL_BYTES = 1_024;
     private static final long SMALL_RESERVE_BYTES = 512 << 10;
 
+    /** The end of a reason, so that it passes through the nodes of earlier builds. */
+    private static final String WAIT_HERE = " bytes wait here";
+
     private WaitingBytes() {}
 
     /** The limit for a client of a whole group. */
@@ -46,9 +49,14 @@ public final class WaitingBytes {
         return bytes < bytesMax + (payload.size() <= SMALL_BYTES ? SMALL_RESERVE_BYTES : 0);
     }
 
+    /** Whether the rejection is that of {@link #overloaded}. */
+    static boolean isCauseOf(Rejection rejection) {
+        return rejection.reason().endsWith(WAIT_HERE);
+    }
+
     /** The outcome of a request for which there is no room. */
     public static <R> Outcome<R> overloaded(String what, int count, long bytes, long retryMillis) {
-        String reason = "overloaded: " + count + " " + what + " with " + bytes + " bytes wait here";
+        String reason = "overloaded: " + count + " " + what + " with " + bytes + WAIT_HERE;
         return new Outcome.Rejected<>(new Rejection.Overloaded(retryMillis, reason, false));
     }
 }

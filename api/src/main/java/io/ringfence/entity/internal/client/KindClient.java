@@ -17,6 +17,7 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.EntityMessage;
+import io.ringfence.entity.EntityResult;
 import io.ringfence.entity.internal.Awaited;
 import io.ringfence.entity.internal.EntityIds;
 import io.ringfence.entity.internal.EntityReply;
@@ -25,9 +26,12 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -98,6 +102,49 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
                             .submit(new Awaited(command), metadata, within)
                             .thenCompose(wait::afterCommand);
                 });
+    }
+
+    @Override
+    public CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(
+            C command,
+            Map<String, String> metadata,
+            Duration within,
+            BiPredicate<? super R, ? super S> condition) {
+        Objects.requireNonNull(condition, "condition");
+        Deadline deadline = Deadline.after(within);
+        return waiting(
+                () -> kind.entity().key(command),
+                feed ->
+                        partitions
+                                .submit(new Awaited(command), metadata, within)
+                                .thenCompose(
+                                        outcome -> withReply(outcome, feed, deadline, condition)));
+    }
+
+    private CompletionStage<Outcome<EntityResult<S, R>>> withReply(
+            Outcome<EntityReply> submitted,
+            StateFeed<S> feed,
+            Deadline deadline,
+            BiPredicate<? super R, ? super S> condition) {
+        if (!(submitted instanceof Outcome.Done<EntityReply> done)) {
+            return CompletableFuture.completedFuture(Requester.notDone(submitted));
+        }
+        if (done.result() instanceof EntityReply.State) {
+            return CompletableFuture.completedFuture(
+                    new Outcome.Unknown<>(
+                            "the command was applied at "
+                                    + done.at()
+                                    + ", but its reply was dropped: upgrade Ringfence on all"
+                                    + " nodes"));
+        }
+        R reply =
+                value(
+                        done.result() instanceof EntityReply.Unchanged both
+                                ? both.reply()
+                                : done.result());
+        return new Wait<>(feed, deadline, state -> condition.test(reply, state))
+                .afterCommand(done)
+                .thenApply(outcome -> outcome.map(state -> new EntityResult<>(reply, state)));
     }
 
     @Override

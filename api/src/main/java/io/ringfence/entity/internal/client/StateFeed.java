@@ -2,6 +2,7 @@ package io.ringfence.entity.internal.client;
 
 import akka.NotUsed;
 import akka.japi.Pair;
+import akka.stream.OverflowStrategy;
 import akka.stream.javadsl.Source;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The successive states of one entity. The caller keeps the position. Thread-safe. */
 record StateFeed<S>(
@@ -37,6 +39,9 @@ record StateFeed<S>(
     /** How long the request of a cancelled stream may remain. */
     private static final Duration STREAM_WAIT = Duration.ofSeconds(5);
 
+    /** How many states a stream holds for its consumer, besides those of one response. */
+    private static final int READ_AHEAD_STATES = 256;
+
     /** The current state as the only change. */
     CompletionStage<Outcome<Changes<S>>> read(Consistency consistency, Duration within) {
         return partitions
@@ -48,10 +53,11 @@ record StateFeed<S>(
     Outcome<Changes<S>> startingAt(Outcome<EntityReply> outcome) {
         if (!(outcome instanceof Outcome.Done<EntityReply> done)) return Requester.notDone(outcome);
         Index index = done.at().index();
+        EntityReply result =
+                done.result() instanceof EntityReply.Unchanged both ? both.state() : done.result();
         Changes<EntityReply> first =
-                done.result() instanceof EntityReply.State
-                        ? new Changes<>(
-                                List.of(new Change<>(done.at(), done.result())), index.next())
+                result instanceof EntityReply.State
+                        ? new Changes<>(List.of(new Change<>(done.at(), result)), index.next())
                         : new Changes<>(List.of(), index);
         return decoded(done.map(reply -> first));
     }
@@ -71,19 +77,40 @@ record StateFeed<S>(
                                         : CompletableFuture.completedFuture(outcome));
     }
 
+    /**
+     * The polls continue while the consumer is busy. Otherwise the writes to other entities would
+     * push the position out of the kept changes. A failure follows the states before it.
+     */
     Source<Change<S>, NotUsed> stream() {
-        return Source.unfoldAsync(
-                        CURRENT,
-                        from -> next(from, Deadline.after(STREAM_WAIT)).thenApply(this::step))
-                .mapConcat(states -> states);
+        return Source.unfoldAsync(Optional.of(CURRENT), this::step)
+                .mapConcat(states -> states)
+                .buffer(READ_AHEAD_STATES, OverflowStrategy.backpressure())
+                .async()
+                .map(Supplier::get);
     }
 
-    private Optional<Pair<Index, List<Change<S>>>> step(Outcome<Changes<S>> outcome) {
+    /** The position is empty after a failure. */
+    private CompletionStage<Optional<Pair<Optional<Index>, List<Supplier<Change<S>>>>>> step(
+            Optional<Index> position) {
+        if (position.isEmpty()) return CompletableFuture.completedFuture(Optional.empty());
+        return next(position.get(), Deadline.after(STREAM_WAIT)).thenApply(this::elements);
+    }
+
+    private Optional<Pair<Optional<Index>, List<Supplier<Change<S>>>>> elements(
+            Outcome<Changes<S>> outcome) {
         if (outcome instanceof Outcome.Done<Changes<S>> done) {
-            return Optional.of(Pair.create(done.result().next(), done.result().changes()));
+            List<Supplier<Change<S>>> states =
+                    done.result().changes().stream()
+                            .<Supplier<Change<S>>>map(each -> () -> each)
+                            .toList();
+            return Optional.of(Pair.create(Optional.of(done.result().next()), states));
         }
         if (polls.isStopped()) return Optional.empty();
-        throw new WatchEnded(rejectionOf(outcome));
+        Supplier<Change<S>> failure =
+                () -> {
+                    throw new WatchEnded(rejectionOf(outcome));
+                };
+        return Optional.of(Pair.create(Optional.empty(), List.of(failure)));
     }
 
     /** A read is {@code Unknown} only if its response is malformed. */

@@ -243,6 +243,13 @@ public final class EntityMap {
         return encodedBytes(lastId, get(lastId)) - encodedBytes(lastId, before.get(lastId));
     }
 
+    /**
+     * Whether the decision after that value was a deletion, even of an entity that did not exist.
+     */
+    public boolean hasDeleted(EntityMap before) {
+        return count != before.count && get(lastId) == null;
+    }
+
     private static long encodedBytes(String id, byte[] value) {
         return value == null ? 0 : (long) id.length() + value.length;
     }

@@ -188,7 +188,7 @@ class GroupHealthTest {
         assertHealth(
                 List.of(R1, Replicas.withDisk(R2, 3), R3),
                 State.DEGRADED,
-                "Degraded: the disk of r2 is full, so its entities take no more data. Commands that"
+                "Degraded: the disk of r2 is full. Commands that"
                         + " add data are rejected. 3 of 3 replicas, 1 may fail");
         assertHealth(
                 List.of(R1, Replicas.withDisk(R2, 1), R3),
@@ -203,7 +203,7 @@ class GroupHealthTest {
         assertThat(StatusRoutes.served(Term.ZERO, Replicas.withHeap(R2, 1, 52)))
                 .containsEntry("warning", "r2 has used 52 % of its heap");
         assertThat(StatusRoutes.served(Term.ZERO, Replicas.withDisk(R2, 1)))
-                .containsEntry("warning", "the disk of r2 is running out of room for its entities");
+                .containsEntry("warning", "the disk of r2 is running out of room");
     }
 
     @Test

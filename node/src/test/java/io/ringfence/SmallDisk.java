@@ -1,6 +1,5 @@
-package io.ringfence.multijvm.storage;
+package io.ringfence;
 
-import io.ringfence.multijvm.harness.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -14,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * A small in-memory file system for a node's data, which a test can fill. It needs Linux and the
  * permission to mount, which usually means root.
  */
-final class SmallDisk implements AutoCloseable {
+public final class SmallDisk implements AutoCloseable {
     private static final Duration MOUNT = Duration.ofSeconds(20);
     private static final byte[] BLOCK = new byte[64 * 1024];
 
@@ -25,7 +24,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Whether this user may mount one, found out by trying. */
-    static boolean isAllowed() {
+    public static boolean isAllowed() {
         try {
             Path trial = Files.createTempDirectory("ringfence-small-disk");
             boolean mounted = run(mounting(trial, 1));
@@ -40,7 +39,7 @@ final class SmallDisk implements AutoCloseable {
     /**
      * @param root a directory that is empty or does not exist
      */
-    static SmallDisk at(Path root, int mebibytes) {
+    public static SmallDisk at(Path root, int mebibytes) {
         try {
             Files.createDirectories(root);
         } catch (IOException e) {
@@ -60,16 +59,21 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Uses up all free space. */
-    void fill() {
+    public void fill() {
+        leave(0);
+    }
+
+    /** Uses up all free space but that much. */
+    public void leave(int mebibytes) {
         try (OutputStream out = Files.newOutputStream(filler())) {
-            while (root.toFile().getUsableSpace() > 0) out.write(BLOCK);
+            while (root.toFile().getUsableSpace() > (long) mebibytes << 20) out.write(BLOCK);
         } catch (IOException e) {
             // "No space left on device" is expected.
             if (root.toFile().getUsableSpace() > BLOCK.length) throw new UncheckedIOException(e);
         }
     }
 
-    void free() {
+    public void free() {
         try {
             Files.deleteIfExists(filler());
         } catch (IOException e) {
@@ -77,13 +81,12 @@ final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Every process that uses the disk must have exited. */
+    /** The memory is freed once the last process has closed its files. */
     @Override
     public void close() {
-        Await.until(
-                "no file system is mounted at " + root,
-                MOUNT,
-                () -> run(List.of("umount", root.toString())));
+        if (!run(List.of("umount", "-l", root.toString()))) {
+            throw new IllegalStateException("cannot unmount " + root);
+        }
     }
 
     /** Returns whether the command succeeded. */

@@ -1,0 +1,260 @@
+package io.ringfence.entities;
+
+import static io.ringfence.TestMember.TIMEOUT;
+import static io.ringfence.TestMember.done;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.stream.javadsl.Sink;
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.Group;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.TestMember;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.api.Change;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.entities.Notes.Note;
+import io.ringfence.entity.EntityClient;
+import io.ringfence.internal.Contexts;
+import io.ringfence.outbox.EntityOutbox;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.PendingEffects;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Two partitions of entities on one node, at the limits of sessions, outboxes, watches and timers.
+ */
+@Tag("ci")
+class EntityLimitsTest {
+    /** Each partition has 4 MiB of timers, and keeps about 3,000 small changes. */
+    private static final String SETTINGS =
+            "ringfence { heap.budget = 16 MiB, outbox.size = 64 KiB }";
+
+    private static final long TIMER_BYTES_MAX = 4 << 20;
+    private static final Duration BRIEFLY = Duration.ofSeconds(2);
+    private static final Group<?, ?, ?> GROUP =
+            Group.of("notes", new Notes()).withPartitions(2).withVoters("r1");
+    private static final CompletableFuture<Void> RECEIVER = new CompletableFuture<>();
+    private static final AtomicInteger RECEIVED = new AtomicInteger();
+
+    @TempDir static Path root;
+    private static ReplicaHost<?, ?> host;
+    private static EntityClient<Note, Notes.Command, String> notes;
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        String address = "127.0.0.1:" + TestPorts.free();
+        var rows =
+                EntityOutbox.each(
+                        "rows",
+                        Notes.Written.class,
+                        (id, next) -> {
+                            RECEIVER.get();
+                            RECEIVED.incrementAndGet();
+                            return Optional.empty();
+                        });
+        host =
+                ReplicaSetup.of(GROUP, root)
+                        .withOverrides(
+                                ConfigFactory.parseString(SETTINGS)
+                                        .withFallback(TestSettings.PARTITIONS))
+                        .withOutbox(GROUP, rows)
+                        .withNode("r1", address)
+                        .withSeeds(address)
+                        .start();
+        notes = host.entities(Notes.class);
+        for (int p = 0; p < 2; p++) done(notes.submit(new Notes.Refuse(key(p, "first")), TIMEOUT));
+    }
+
+    @AfterAll
+    static void stop() {
+        host.close();
+    }
+
+    /** A key with that prefix in that partition. */
+    private static String key(int partition, String prefix) {
+        return Stream.iterate(prefix, key -> key + "x")
+                .filter(key -> Partition.of("note/" + key, 2) == partition)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static PendingEffects effects(int partition) {
+        var replica = host.partitioned(GROUP).current().orElseThrow().replica(partition);
+        return Contexts.of(replica.orElseThrow()).effects().pending();
+    }
+
+    private static <T> List<T> allDone(
+            int count, IntFunction<CompletionStage<Outcome<T>>> request) {
+        return IntStream.range(0, count).mapToObj(request).toList().stream()
+                .map(TestMember::done)
+                .toList();
+    }
+
+    private static Outcome<String> submit(Notes.Command command, Duration within) {
+        return notes.submit(command, within).toCompletableFuture().join();
+    }
+
+    private static Rejection rejection(Outcome<?> outcome) {
+        assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
+        return ((Outcome.Rejected<?>) outcome).rejection();
+    }
+
+    @Test
+    void repeatedWaitsOnLargeEntitiesGetNoCommandRejected() {
+        String large = key(0, "large");
+        done(notes.submit(new Notes.Write(large, Notes.text(3_000)), TIMEOUT));
+
+        var retries =
+                IntStream.range(0, 300)
+                        .mapToObj(
+                                n ->
+                                        notes.submitAndAwait(
+                                                new Notes.Refuse(large), TIMEOUT, any -> true))
+                        .toList();
+
+        assertThat(allDone(100, n -> notes.submit(new Notes.Write("other" + n, "a"), TIMEOUT)))
+                .containsOnly("ok");
+        assertThat(retries).map(TestMember::done).allMatch(note -> note.text().length() == 3_000);
+    }
+
+    @Test
+    void moreCommandsThanASessionRemembersWaitForTheirNumbers() {
+        Notes.Command command = new Notes.Refuse("many");
+
+        assertThat(allDone(1_500, n -> notes.submit(command, TIMEOUT))).containsOnly("refused");
+    }
+
+    @Test
+    void aFullOutboxIsOverloadedAndASessionWaitsForItsRoom() {
+        Notes.Command row = new Notes.Publish(key(0, "row"), "rows");
+        var imported = IntStream.range(0, 600).mapToObj(n -> notes.submit(row, TIMEOUT)).toList();
+        TestMember.await(
+                host.system(),
+                () ->
+                        assertThat(effects(0).outbox("rows").sizeBytes())
+                                .isGreaterThanOrEqualTo(64 << 10));
+
+        Rejection late = rejection(submit(row, BRIEFLY));
+        RECEIVER.complete(null);
+
+        assertThat(late).isInstanceOf(Rejection.Overloaded.class);
+        assertThat(late.full()).isFalse();
+        assertThat(late.reason()).contains("the outbox rows is full");
+        assertThat(imported).map(TestMember::done).containsOnly("ok");
+        TestMember.await(host.system(), () -> assertThat(RECEIVED).hasValue(600));
+    }
+
+    @Test
+    void anOutboxHoldsTheEventAndTheKeyButNotTheState() {
+        String customer = key(1, "customer");
+        done(notes.submit(new Notes.Write(customer, "address " + Notes.text(4_000)), TIMEOUT));
+
+        done(notes.submit(new Notes.Publish(customer, "unhandled"), TIMEOUT));
+
+        TestMember.await(
+                host.system(), () -> assertThat(effects(1).outbox("unhandled").size()).isOne());
+        assertThat(effects(1).outbox("unhandled").oldest().orElseThrow().event().utf8())
+                .contains("note/" + customer)
+                .doesNotContain("address")
+                .hasSizeLessThan(50);
+    }
+
+    /** The consumer takes nothing, while the others write several times what the node keeps. */
+    @Test
+    void theWritesToOtherEntitiesDoNotEndAWatch() {
+        String watched = key(0, "watched");
+        String other = key(0, "busy");
+        var stream = notes.watch(watched).runWith(Sink.queue(), host.system());
+        assertThat(stream.pull().toCompletableFuture().join()).isPresent();
+
+        for (int round = 0; round < 12; round++) {
+            allDone(
+                    1_000,
+                    n ->
+                            notes.submit(
+                                    new Notes.Write(n % 100 == 0 ? watched : other, "a"), TIMEOUT));
+        }
+
+        for (int n = 0; n < 120; n++) {
+            assertThat(stream.pull().toCompletableFuture().join().map(Change::what))
+                    .contains(new Note("a", n % 9 + 1));
+        }
+        stream.cancel();
+    }
+
+    /** The sender's own partition has no timers. */
+    @Test
+    void messagesDoNotTakeTheTimersOfAPartitionFarPastTheirLimit() {
+        String prefix = "t".repeat(250);
+        IntFunction<String> receiver = n -> key(1, "reminded" + n);
+        int orders = 0;
+        Outcome<String> outcome;
+        do {
+            var message = new Notes.Remind(receiver.apply(orders++), prefix, 200);
+            outcome = submit(new Notes.Forward(key(0, "order"), message), TIMEOUT);
+            TestMember.await(
+                    host.system(), () -> assertThat(effects(0).outbox("to.1").isEmpty()).isTrue());
+        } while (outcome instanceof Outcome.Done && effects(1).timerBytes() < 2 * TIMER_BYTES_MAX);
+        long bytes = effects(1).timerBytes();
+        allDone(orders, n -> notes.submit(new Notes.Delete(receiver.apply(n)), TIMEOUT));
+
+        assertThat(bytes).isBetween(TIMER_BYTES_MAX - 1_000, TIMER_BYTES_MAX + 150_000);
+        assertThat(rejection(outcome))
+                .matches(Rejection::full)
+                .asString()
+                .contains("the timers are full");
+        var small = new Notes.Remind(receiver.apply(0), "t", 0);
+        TestMember.await(
+                host.system(),
+                () -> done(notes.submit(new Notes.Forward("order", small), TIMEOUT)));
+    }
+
+    @Test
+    void anEntityWithManyTimersIsDeletedWithThemAlone() {
+        String id = key(0, "k".repeat(200));
+        String neighbour = key(0, id + "#a");
+        done(notes.submit(new Notes.Remind(neighbour, "t", 1), TIMEOUT));
+        for (int n = 0; n < 9; n++) done(notes.submit(new Notes.Remind(id, n + "-", 100), TIMEOUT));
+
+        done(notes.submit(new Notes.Delete(id), TIMEOUT));
+
+        TestMember.await(
+                host.system(),
+                () ->
+                        assertThat(effects(0).timers())
+                                .map(timer -> timer.key())
+                                .containsExactly("note/" + neighbour + "#t0"));
+    }
+
+    @Test
+    void theLargestEntityIsNamedWhenItGrowsAndCanBeDeleted() {
+        int limit = 256 << 10;
+        int length = limit - 30;
+        Outcome<String> outcome = submit(new Notes.Write("huge", "a".repeat(length - 20)), TIMEOUT);
+
+        assertThat(rejection(outcome).reason())
+                .contains(
+                        "the entity note/huge",
+                        "its state has 262",
+                        "ringfence.leader.command-size");
+        done(notes.submit(new Notes.Write("huge", "a".repeat(length - 100)), TIMEOUT));
+        done(notes.submit(new Notes.Delete("huge"), TIMEOUT));
+    }
+}

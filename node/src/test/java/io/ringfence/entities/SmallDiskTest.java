@@ -1,0 +1,151 @@
+package io.ringfence.entities;
+
+import static io.ringfence.TestMember.TIMEOUT;
+import static io.ringfence.TestMember.done;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.Group;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.SmallDisk;
+import io.ringfence.TestMember;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.api.Outcome;
+import io.ringfence.machines.Registry;
+import io.ringfence.machines.RegistryCommand;
+import io.ringfence.machines.RegistryCommand.Condition;
+import io.ringfence.protocol.Payload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node with default limits on a real file system that is smaller than its default WAL. */
+@Tag("ci")
+@EnabledIf(
+        value = "io.ringfence.SmallDisk#isAllowed",
+        disabledReason = "this user may mount no file system; FullDiskTest assumes a full disk")
+class SmallDiskTest {
+    private static final int DISK_MEBIBYTES = 250;
+    private static final int VALUE_BYTES = 16 << 10;
+    private static final int BATCH = 128;
+
+    /** As many values as the disk could hold without any second copy. */
+    private static final int VALUES_MAX = (DISK_MEBIBYTES << 20) / VALUE_BYTES;
+
+    private final List<String> texts =
+            IntStream.range(0, 16).mapToObj(n -> Notes.text(VALUE_BYTES)).toList();
+
+    @TempDir Path directory;
+    private SmallDisk disk;
+    private ReplicaHost<?, ?> host;
+
+    private interface Request extends IntFunction<CompletionStage<? extends Outcome<?>>> {}
+
+    @BeforeEach
+    void mount() {
+        disk = SmallDisk.at(directory, DISK_MEBIBYTES);
+    }
+
+    @AfterEach
+    void stop() {
+        if (host != null) host.close();
+        disk.close();
+    }
+
+    private <C, R> ReplicaHost<C, R> start(Group<?, C, R> group) throws InterruptedException {
+        String address = "127.0.0.1:" + TestPorts.free();
+        ReplicaHost<C, R> started =
+                ReplicaSetup.of(group.withVoters("r1"), directory.resolve("data"))
+                        .withOverrides(TestSettings.REPLICA)
+                        .withNode("r1", address)
+                        .withSeeds(address)
+                        .start();
+        host = started;
+        return started;
+    }
+
+    /** Makes one batch of requests, and returns the numbers of those that a full group rejected. */
+    private static List<Integer> batch(int from, int to, Request request) {
+        var stages = IntStream.range(from, to).mapToObj(request).toList();
+        List<Integer> rejected = new ArrayList<>();
+        for (int n = from; n < to; n++) {
+            Outcome<?> outcome = stages.get(n - from).toCompletableFuture().join();
+            if (outcome instanceof Outcome.Done) continue;
+            // A command that was sent again while it waited for a snapshot is Unknown.
+            assertThat(outcome).asString().contains("r1 is full: the disk of");
+            rejected.add(n);
+        }
+        return rejected;
+    }
+
+    /** Returns how many values were tried. */
+    private static int fill(Request write) {
+        int values = 0;
+        while (batch(values, values + BATCH, write).isEmpty()) {
+            values += BATCH;
+            assertThat(values).isLessThan(VALUES_MAX);
+        }
+        assertThat(values).as("the values that fit").isGreaterThan(VALUES_MAX / 25);
+        return values + BATCH;
+    }
+
+    private void deleteAndRecover(int values, Request delete, Request write) throws IOException {
+        for (int from = 0; from < values; from += BATCH) {
+            assertThat(batch(from, from + BATCH, delete)).isEmpty();
+        }
+        TestMember.await(host.system(), () -> assertThat(batch(0, BATCH, write)).isEmpty());
+        assertThat(Files.readString(directory.resolve("data/postgres/postgres.log")))
+                .doesNotContain("No space left");
+    }
+
+    private String text(int n) {
+        return texts.get(n % texts.size());
+    }
+
+    @Test
+    void entitiesStayUpUnderUpdatesAndRecoverAfterTheirDeletion()
+            throws InterruptedException, IOException {
+        var notes = start(Group.of("notes", new Notes())).entities(Notes.class);
+        Request write = n -> notes.submit(new Notes.Write("n" + n, text(n)), TIMEOUT);
+        int values = fill(write);
+
+        for (int updates = 0; updates < VALUES_MAX; updates += BATCH) batch(0, BATCH, write);
+
+        assertThat(done(notes.state("n1", TIMEOUT)).text()).isEqualTo(text(1));
+        deleteAndRecover(values, n -> notes.submit(new Notes.Delete("n" + n), TIMEOUT), write);
+    }
+
+    @Test
+    void aRegistryDeletesAlsoWhenOtherFilesLeaveNoRoomForASnapshot()
+            throws InterruptedException, IOException {
+        var registry = start(Group.of("registry", Registry.machine()));
+        Request write =
+                n ->
+                        registry.submit(
+                                new RegistryCommand.Put(
+                                        "k" + n, Payload.utf8(text(n)), Condition.NONE),
+                                TIMEOUT);
+        int values = fill(write);
+
+        disk.leave(40);
+        registry.group().thenCompose(group -> group.snapshot(TIMEOUT)).toCompletableFuture().join();
+
+        done(registry.query(new RegistryCommand.Get("k1"), TIMEOUT));
+        deleteAndRecover(
+                values,
+                n -> registry.submit(new RegistryCommand.Delete("k" + n, Condition.NONE), TIMEOUT),
+                write);
+    }
+}

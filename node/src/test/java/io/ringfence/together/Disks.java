@@ -1,0 +1,57 @@
+package io.ringfence.together;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.ReplicaHost;
+import io.ringfence.SmallDisk;
+import io.ringfence.TestMember;
+import io.ringfence.internal.memory.NodeDisk;
+import io.ringfence.protocol.message.HeapLevel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The disks of a scenario's nodes. Each is a small file system where one can be mounted. Elsewhere
+ * the nodes assume their free space.
+ */
+final class Disks implements AutoCloseable {
+    private static final int MEBIBYTES = 600;
+
+    private final boolean real = SmallDisk.isAllowed();
+    private final Map<Path, SmallDisk> mounted = new HashMap<>();
+
+    void add(Path directory) {
+        if (real) mounted.put(directory, SmallDisk.at(directory, MEBIBYTES));
+    }
+
+    /** Returns once the node has noticed. */
+    void leave(Path directory, ReplicaHost<?, ?> host, int mebibytes) {
+        NodeDisk disk = NodeDisk.of(host.system());
+        if (real) mounted.get(directory).leave(mebibytes);
+        else disk.assumeFreeBytes((long) mebibytes << 20);
+        TestMember.await(
+                host.system(), () -> assertThat(disk.level()).isNotEqualTo(HeapLevel.ROOM));
+    }
+
+    void free(Path directory, ReplicaHost<?, ?> host) {
+        NodeDisk disk = NodeDisk.of(host.system());
+        if (real) mounted.get(directory).free();
+        else disk.assumeFreeBytes(Long.MAX_VALUE);
+        TestMember.await(host.system(), () -> assertThat(disk.level()).isEqualTo(HeapLevel.ROOM));
+    }
+
+    void assertNoDatabaseRanOutOfSpace() throws IOException {
+        for (Path each : mounted.keySet()) {
+            assertThat(Files.readString(each.resolve("data/postgres/postgres.log")))
+                    .doesNotContain("No space left");
+        }
+    }
+
+    @Override
+    public void close() {
+        mounted.values().forEach(SmallDisk::close);
+    }
+}
