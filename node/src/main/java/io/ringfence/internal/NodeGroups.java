@@ -463,13 +463,14 @@ public final class NodeGroups {
 
     private <S, C, R> LocalGroupHandle<C, R> start(
             StateMachine<S, C, R> stateMachine, GroupContext shared) {
+        // First, because a replica that refuses its data ends the actor system.
+        SingletonPlaceholder.start(system, shared.group());
         LocalGroupHandle<C, R> handle =
                 spawn(stateMachine, shared, GroupNodes.nameOf(shared.group()));
         // A node that does not vote in a placement table can still lead other groups.
         if (EventSourcedMachine.of(stateMachine, new PlacementMachine()).isEmpty()) {
             balance.tell(new BalanceActor.Started(shared, handle.running().refs().leadership()));
         }
-        SingletonPlaceholder.start(system, shared.group());
         return handle;
     }
 
