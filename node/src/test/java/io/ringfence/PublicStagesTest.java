@@ -48,6 +48,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -322,6 +323,7 @@ class PublicStagesTest {
         }
         Consumer<Object> callback = any -> {};
         Predicate<Object> condition = any -> true;
+        BiPredicate<Object, Object> withReply = (reply, state) -> true;
         return Stream.of(
                         "r1",
                         0,
@@ -329,8 +331,7 @@ class PublicStagesTest {
                         Optional.empty(),
                         host.groups(),
                         callback,
-                        condition,
-                        Consistency.LINEARIZABLE,
+                        condition, withReply, Consistency.LINEARIZABLE,
                         EntryId.of(1, 1),
                         Index.of(1),
                         new InSession(EntryId.of(1, 1), 1, 1),

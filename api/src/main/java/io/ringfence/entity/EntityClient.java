@@ -85,7 +85,7 @@ public interface EntityClient<S, C, R> {
      * also get the command's reply. So a refusal can end the wait at once:
      *
      * <pre>{@code
-     * orders.submitAndAwaitWithReply(place, within, (accepted, order) -> !accepted || order.isFinal());
+     * orders.submitAndAwaitWithReply(place, within, (ok, order) -> !ok || order.isFinal());
      * }</pre>
      */
     default CompletionStage<Outcome<EntityResult<S, R>>> submitAndAwaitWithReply(

@@ -36,6 +36,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -159,10 +160,12 @@ class RepartitionTest {
         assertThat(online(Exit.OK, "backup", "--freeze", path("b"))).contains("stays frozen");
         stop();
         start(2);
-        assertThat(add(host.entities(Stock.class), 0))
+        // The session waits for the end of the freeze until this timeout.
+        Duration briefly = Duration.ofSeconds(2);
+        await(() -> assertThat(host.entities(Stock.class).submit(new Stock.Add("a0", 2), briefly).toCompletableFuture().join())
                 .isInstanceOf(Outcome.Rejected.class)
                 .asString()
-                .contains("ringfence unfreeze");
+                .contains("ringfence unfreeze"));
         assertThat(done(host.entities(Stock.class).state("a0", TIMEOUT))).isEqualTo(1);
         awaitFrozen(true);
 

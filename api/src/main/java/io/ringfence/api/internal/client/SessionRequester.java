@@ -32,6 +32,9 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     /** Equal only to itself, like its stage. */
     private record Waiting(CompletableFuture<Outcome<OpenedSession>> open, long bytes) {}
 
+    /** Equal only to itself, like its stage, which gives null after the timeout. */
+    private record Place(CompletableFuture<InSession> number) {}
+
     /** {@code number} is 0 for the first attempt. */
     private record Attempt<C>(C command, Metadata metadata, Deadline deadline, int number) {
         Attempt<C> next() {
@@ -46,7 +49,7 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
     private final Set<Waiting> waiting = new LinkedHashSet<>();
 
     /** The commands that wait for a place in the window, in order. */
-    private final Set<CompletableFuture<InSession>> unnumbered = new LinkedHashSet<>();
+    private final Set<Place> unnumbered = new LinkedHashSet<>();
 
     private final long waitingBytesMax;
 
@@ -240,14 +243,14 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
 
     private CompletionStage<Outcome<R>> sendLater(OpenedSession open, Attempt<C> attempt) {
         long bytes = requester.waitingBytes(attempt.command());
-        CompletableFuture<InSession> place = new CompletableFuture<>();
+        Place place = new Place(new CompletableFuture<>());
         synchronized (this) {
             if (!reserve(bytes)) return CompletableFuture.completedFuture(noRoomToWait());
             unnumbered.add(place);
             fillWindow(open);
         }
-        requester.callbacks().completeAfter(place, null, attempt.deadline().left().toNanos());
-        return place.thenCompose(
+        requester.callbacks().completeAfter(place.number(), null, attempt.deadline().left().toNanos());
+        return place.number().thenCompose(
                 number -> {
                     Optional<Rejection> closed;
                     synchronized (this) {
@@ -267,13 +270,15 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
         while (!unnumbered.isEmpty()) {
             InSession number = window.next(open).orElse(null);
             if (number == null) return;
-            CompletableFuture<InSession> place = unnumbered.iterator().next();
+            Place place = unnumbered.iterator().next();
             unnumbered.remove(place);
             requester
                     .callbacks()
                     .afterOutcomes(
                             () -> {
-                                if (!place.complete(number)) release(open, number, false);
+                                if (!place.number().complete(number)) {
+release(open, number, false);
+}
                             });
         }
     }

@@ -184,7 +184,7 @@ class GroupHealthTest {
     }
 
     @Test
-    void aDiskWithoutRoomForEntitiesIsNamed() {
+    void aDiskWithoutRoomIsNamed() {
         assertHealth(
                 List.of(R1, Replicas.withDisk(R2, 3), R3),
                 State.DEGRADED,
@@ -193,8 +193,7 @@ class GroupHealthTest {
         assertHealth(
                 List.of(R1, Replicas.withDisk(R2, 1), R3),
                 State.HEALTHY,
-                "Healthy: 3 of 3 replicas, 1 may fail. Warning: the disk of r2 is running out of"
-                        + " room for its entities");
+                "Healthy: 3 of 3 replicas, 1 may fail. Warning: the disk of r2 is running out of room");
     }
 
     @Test
