@@ -217,7 +217,7 @@
                                     | PutOption | Registry | RegistryClient | Rejection | Session | Timestamps
                                     | Transaction | TransactionResult | Watch).java]</include>
                                 <include>%regex[(?x)io/ringfence/entity/(package-info | Entity | EntityClient
-                                    | EntityMessage).java]</include>
+                                    | EntityMessage | EntityResult).java]</include>
                                 <include>%regex[(?x)io/ringfence/fence/(package-info | TermFenceFile | TermFenceTable
                                     | TokenFenceTable).java]</include>
                                 <include>%regex[(?x)io/ringfence/http/(package-info | HttpListening | OperatorHttp
