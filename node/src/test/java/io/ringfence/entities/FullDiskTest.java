@@ -80,6 +80,11 @@ class FullDiskTest {
             assertThat(join(stock.submit(update, TIMEOUT))).asString().contains("r1 is full");
             join(orders.submit(new Order.Close("a"), TIMEOUT)).orElseThrow();
 
+            NodeDisk disk = NodeDisk.of(host.system());
+            disk.assumeFreeBytes(4 * MIB);
+            assertThat(disk.hasRoomFor(1)).as("room for the snapshot of an empty state").isTrue();
+            assertThat(disk.hasRoomFor(MIB)).as("room for a large snapshot").isFalse();
+
             assume(host, 300 * MIB, HeapLevel.ROOM);
             join(orders.submit(another, TIMEOUT)).orElseThrow();
         }

@@ -104,9 +104,9 @@ public final class NodeDisk implements Extension {
                 });
     }
 
-    /** Whether a snapshot may write that many bytes more. Blocks. */
+    /** Whether a snapshot may write that many bytes more. A small one leaves less. Blocks. */
     public boolean hasRoomFor(long bytes) {
-        return freeBytes() - reservedBytes() - DELETES_BYTES >= bytes;
+        return freeBytes() - reservedBytes() - Math.min(DELETES_BYTES, 8 * bytes) >= bytes;
     }
 
     /** For tests: the disk has no more free space than that. */

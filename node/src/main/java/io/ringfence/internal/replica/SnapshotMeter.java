@@ -35,7 +35,8 @@ final class SnapshotMeter {
 
     /** The same records, which are counted as the writer takes them. */
     SnapshotRecords writing(SnapshotRecords records) {
-        requireRoom(CHECKED_BYTES, 0);
+        // A state that deletes have made small must fit into the room that was kept for them.
+        requireRoom(1, 0);
         Iterator<byte[]> counted =
                 new Iterator<>() {
                     @Override
