@@ -36,10 +36,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -162,10 +162,16 @@ class RepartitionTest {
         start(2);
         // The session waits for the end of the freeze until this timeout.
         Duration briefly = Duration.ofSeconds(2);
-        await(() -> assertThat(host.entities(Stock.class).submit(new Stock.Add("a0", 2), briefly).toCompletableFuture().join())
-                .isInstanceOf(Outcome.Rejected.class)
-                .asString()
-                .contains("ringfence unfreeze"));
+        await(
+                () ->
+                        assertThat(
+                                        host.entities(Stock.class)
+                                                .submit(new Stock.Add("a0", 2), briefly)
+                                                .toCompletableFuture()
+                                                .join())
+                                .isInstanceOf(Outcome.Rejected.class)
+                                .asString()
+                                .contains("ringfence unfreeze"));
         assertThat(done(host.entities(Stock.class).state("a0", TIMEOUT))).isEqualTo(1);
         awaitFrozen(true);
 

@@ -249,20 +249,24 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
             unnumbered.add(place);
             fillWindow(open);
         }
-        requester.callbacks().completeAfter(place.number(), null, attempt.deadline().left().toNanos());
-        return place.number().thenCompose(
-                number -> {
-                    Optional<Rejection> closed;
-                    synchronized (this) {
-                        unnumbered.remove(place);
-                        free(bytes);
-                        closed = closedWith;
-                    }
-                    if (number == null) return rejected(new Rejection.Overloaded(RETRY_MILLIS));
-                    if (closed.isEmpty()) return send(open, attempt, number);
-                    release(open, number, false);
-                    return rejected(closed.get());
-                });
+        requester
+                .callbacks()
+                .completeAfter(place.number(), null, attempt.deadline().left().toNanos());
+        return place.number()
+                .thenCompose(
+                        number -> {
+                            Optional<Rejection> closed;
+                            synchronized (this) {
+                                unnumbered.remove(place);
+                                free(bytes);
+                                closed = closedWith;
+                            }
+                            if (number == null)
+                                return rejected(new Rejection.Overloaded(RETRY_MILLIS));
+                            if (closed.isEmpty()) return send(open, attempt, number);
+                            release(open, number, false);
+                            return rejected(closed.get());
+                        });
     }
 
     /** Each command continues in a callback of its own, and not while this object is locked. */
@@ -277,8 +281,8 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                     .afterOutcomes(
                             () -> {
                                 if (!place.number().complete(number)) {
-release(open, number, false);
-}
+                                    release(open, number, false);
+                                }
                             });
         }
     }

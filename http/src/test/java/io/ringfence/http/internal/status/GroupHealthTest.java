@@ -193,7 +193,8 @@ class GroupHealthTest {
         assertHealth(
                 List.of(R1, Replicas.withDisk(R2, 1), R3),
                 State.HEALTHY,
-                "Healthy: 3 of 3 replicas, 1 may fail. Warning: the disk of r2 is running out of room");
+                "Healthy: 3 of 3 replicas, 1 may fail. Warning: the disk of r2 is running out of"
+                        + " room");
     }
 
     @Test
