@@ -261,8 +261,9 @@ public final class SessionRequester<C, R> implements GroupSession<C, R> {
                                 free(bytes);
                                 closed = closedWith;
                             }
-                            if (number == null)
+                            if (number == null) {
                                 return rejected(new Rejection.Overloaded(RETRY_MILLIS));
+                            }
                             if (closed.isEmpty()) return send(open, attempt, number);
                             release(open, number, false);
                             return rejected(closed.get());
