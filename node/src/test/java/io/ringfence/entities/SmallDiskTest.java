@@ -17,6 +17,7 @@ import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryCommand.Condition;
 import io.ringfence.protocol.Payload;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -101,10 +103,21 @@ class SmallDiskTest {
         return values + BATCH;
     }
 
-    private void deleteAndRecover(int values, Request delete, Request write) throws IOException {
+    private static void delete(int values, Request delete) {
         for (int from = 0; from < values; from += BATCH) {
             assertThat(batch(from, from + BATCH, delete)).isEmpty();
         }
+    }
+
+    private long snapshotBytes() {
+        try (Stream<Path> files = Files.walk(directory.resolve("data/postgres/ringfence_chunks"))) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void awaitRecovery(Request write) throws IOException {
         TestMember.await(host.system(), () -> assertThat(batch(0, BATCH, write)).isEmpty());
         assertThat(Files.readString(directory.resolve("data/postgres/postgres.log")))
                 .doesNotContain("No space left");
@@ -124,7 +137,8 @@ class SmallDiskTest {
         for (int updates = 0; updates < VALUES_MAX; updates += BATCH) batch(0, BATCH, write);
 
         assertThat(done(notes.state("n1", TIMEOUT)).text()).isEqualTo(text(1));
-        deleteAndRecover(values, n -> notes.submit(new Notes.Delete("n" + n), TIMEOUT), write);
+        delete(values, n -> notes.submit(new Notes.Delete("n" + n), TIMEOUT));
+        awaitRecovery(write);
     }
 
     @Test
@@ -143,9 +157,13 @@ class SmallDiskTest {
         registry.group().thenCompose(group -> group.snapshot(TIMEOUT)).toCompletableFuture().join();
 
         done(registry.query(new RegistryCommand.Get("k1"), TIMEOUT));
-        deleteAndRecover(
+        delete(
                 values,
-                n -> registry.submit(new RegistryCommand.Delete("k" + n, Condition.NONE), TIMEOUT),
-                write);
+                n -> registry.submit(new RegistryCommand.Delete("k" + n, Condition.NONE), TIMEOUT));
+        TestMember.await(host.system(), () -> assertThat(snapshotBytes()).isLessThan(4 << 20));
+
+        // Beside the other files, even an empty node may be below its mark.
+        disk.free();
+        awaitRecovery(write);
     }
 }
