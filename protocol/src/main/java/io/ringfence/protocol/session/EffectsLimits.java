@@ -53,7 +53,7 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
 
     /**
      * Why a decision may not add that many bytes to each of those outboxes. The rejection is {@code
-     * Overloaded} if deliveries will make room.
+     * Overloaded} if deliveries will free space.
      *
      * @param drained the outbox whose event the same entry removes; empty without one
      * @param freedBytes the size of that event
