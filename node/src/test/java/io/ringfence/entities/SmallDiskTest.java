@@ -16,8 +16,8 @@ import io.ringfence.machines.Registry;
 import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryCommand.Condition;
 import io.ringfence.protocol.Payload;
+import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,12 +109,20 @@ class SmallDiskTest {
         }
     }
 
-    private long snapshotBytes() {
-        try (Stream<Path> files = Files.walk(directory.resolve("data/postgres/ringfence_chunks"))) {
-            return files.mapToLong(file -> file.toFile().length()).sum();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** The node keeps room for a WAL of 64 MiB, and at least for one more file of it. */
+    private int walRoomMebibytes() {
+        File[] files = directory.resolve("data/postgres/pg_wal").toFile().listFiles(File::isFile);
+        long bytes = Stream.of(files).mapToLong(File::length).sum();
+        return Math.max(16, 64 - (int) (bytes >> 20));
+    }
+
+    /** Fills the disk with other files, until that much is left beside the WAL's room. */
+    private void leaveSpare(int mebibytes) {
+        int walRoom;
+        do {
+            walRoom = walRoomMebibytes();
+            disk.leave(walRoom + mebibytes);
+        } while (walRoom != walRoomMebibytes());
     }
 
     private void awaitRecovery(Request write) throws IOException {
@@ -134,7 +142,9 @@ class SmallDiskTest {
         Request write = n -> notes.submit(new Notes.Write("n" + n, text(n)), TIMEOUT);
         int values = fill(write);
 
-        for (int updates = 0; updates < VALUES_MAX; updates += BATCH) batch(0, BATCH, write);
+        // The WAL and the journal each store an update, so these would take all the free space.
+        long updates = directory.toFile().getUsableSpace() / (2 * VALUE_BYTES);
+        for (int made = 0; made < updates; made += BATCH) batch(0, BATCH, write);
 
         assertThat(done(notes.state("n1", TIMEOUT)).text()).isEqualTo(text(1));
         delete(values, n -> notes.submit(new Notes.Delete("n" + n), TIMEOUT));
@@ -142,7 +152,7 @@ class SmallDiskTest {
     }
 
     @Test
-    void aRegistryDeletesAlsoWhenOtherFilesLeaveNoRoomForASnapshot()
+    void aRegistryDeletesAndRecoversAlsoWhenOtherFilesTakeMostOfItsRoom()
             throws InterruptedException, IOException {
         var registry = start(Group.of("registry", Registry.machine()));
         Request write =
@@ -153,17 +163,14 @@ class SmallDiskTest {
                                 TIMEOUT);
         int values = fill(write);
 
-        disk.leave(40);
+        // With the room of the deleted values, that is above the mark of an empty node.
+        leaveSpare(26);
         registry.group().thenCompose(group -> group.snapshot(TIMEOUT)).toCompletableFuture().join();
 
         done(registry.query(new RegistryCommand.Get("k1"), TIMEOUT));
         delete(
                 values,
                 n -> registry.submit(new RegistryCommand.Delete("k" + n, Condition.NONE), TIMEOUT));
-        TestMember.await(host.system(), () -> assertThat(snapshotBytes()).isLessThan(4 << 20));
-
-        // Beside the other files, even an empty node may be below its mark.
-        disk.free();
         awaitRecovery(write);
     }
 }
