@@ -65,20 +65,23 @@ final class LeaderGrowth {
         Content.Decided decided = (Content.Decided) prepared.entry().content();
         timers = before.timerRefusalOfMessages(decided.effects(), after.effects());
         if (timers.isPresent() && growth.get() == Growth.GROWS) return timers;
+        if (decided.events().isEmpty()) {
+            return refusal(step, () -> ofCommand(growth.get(), before, drained));
+        }
         return refusal(
                 step,
-                () -> {
-                    Growth found = growth.get();
-                    boolean rewrites =
-                            found == Growth.NONE
-                                    && !decided.events().isEmpty()
-                                    && GroupHeap.of(step.state()).reading().disk().isPresent()
-                                    && before.machine().declaredGrowth(command, r.log().format())
-                                            != Growth.NONE;
-                    // An update of equal size needs no heap, but its entry takes the room of
-                    // deletes.
-                    return ofCommand(rewrites ? Growth.UNKNOWN : found, before, drained);
-                });
+                () -> ofCommand(ofUpdate(step, growth.get(), before, command), before, drained));
+    }
+
+    /** A command that is declared to add nothing passes also on a full disk. */
+    private Growth ofUpdate(
+            LeaderStep step, Growth found, DecidingState<?> before, Payload command) {
+        int format = step.replication().log().format();
+        boolean takesDisk =
+                found == Growth.NONE
+                        && GroupHeap.of(step.state()).reading().disk().isPresent()
+                        && before.machine().declaredGrowth(command, format) != Growth.NONE;
+        return takesDisk ? rules.growthOfUpdateOnFullDisk() : found;
     }
 
     /** The outbox or the inbox whose event the entry decides; empty for a client's command. */

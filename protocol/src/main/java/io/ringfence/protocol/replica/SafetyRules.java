@@ -489,6 +489,14 @@ public class SafetyRules {
         return growth == Growth.GROWS ? Growth.UNKNOWN : growth;
     }
 
+    /**
+     * How a group whose disk is full counts an update of equal size. The update needs no heap, but
+     * its entry takes the room of deletes (ADR 0078).
+     */
+    public Growth growthOfUpdateOnFullDisk() {
+        return Growth.UNKNOWN;
+    }
+
     /** Its session executes a command once, and a rejection would claim that it never did. */
     public boolean passesAsRetry(boolean appendedBefore) {
         return appendedBefore;

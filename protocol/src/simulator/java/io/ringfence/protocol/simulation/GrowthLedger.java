@@ -28,6 +28,7 @@ import java.util.TreeMap;
 /** Checks what leaders accept and reject while a node is full. */
 final class GrowthLedger {
     private static final String STOPS = "a full group appends no growing command";
+    private static final String DISK = "the last room of a disk is for deletes";
     private static final String SHRINKS = "a full group takes what does not grow";
     private static final String ROOM = "a group with room is not full";
     private static final String RETRY = "a full group gives a retry its answer";
@@ -97,7 +98,10 @@ final class GrowthLedger {
         Growth growth = SimGrowth.declared(command.payload());
         if (entry.content() instanceof Content.Decided c) {
             if (c.events().isEmpty()) return;
-            if (growth == Growth.UNKNOWN) growth = SimGrowth.found(entry.id());
+            if (growth == Growth.UNKNOWN) {
+                growth = SimGrowth.found(entry.id());
+                if (growth == Growth.NONE && !command.message()) checkUpdate(n, entry, level);
+            }
             // A message may use the heap up to the last mark.
             if (command.message() && growth == Growth.GROWS) growth = Growth.UNKNOWN;
         } else if (wasSent(command, log, Index.of(at.value() - 1))) {
@@ -109,6 +113,15 @@ final class GrowthLedger {
         }
         Ledger.check(fits(growth, level), STOPS, growth + " at " + level, entry);
         add("commands taken by a full group");
+    }
+
+    /** The levels of a run are all of heaps, or all of disks. */
+    private void checkUpdate(SimNode n, Entry entry, HeapLevel level) {
+        boolean ofDisk =
+                n.leader.replication().orElseThrow().progress().values().stream()
+                        .anyMatch(p -> p.heap().reading().disk().isPresent());
+        Ledger.check(
+                !ofDisk || level != HeapLevel.CRITICAL, DISK, "an update of equal size", entry);
     }
 
     private void onRejected(Command command, Log log, Index end, HeapLevel level) {

@@ -18,7 +18,6 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.log.Committed;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
-import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
@@ -373,7 +372,7 @@ final class SimCluster {
 
     private static Response withHeap(SimNode n, Response response) {
         return response instanceof Response.Appended appended
-                ? appended.with(new HeapReading(n.host.heap, 0, 0, 0))
+                ? appended.with(n.host.reading())
                 : response;
     }
 

@@ -17,7 +17,14 @@ import java.util.Optional;
  */
 final class SimGrowth implements SpeculativeState {
     private static final List<Growth> DECLARED = List.of(Growth.NONE, Growth.UNKNOWN, Growth.GROWS);
-    private static final List<Growth> FOUND = List.of(Growth.SHRINKS, Growth.UNKNOWN, Growth.GROWS);
+    private static final List<Growth> FOUND =
+            List.of(
+                    Growth.SHRINKS,
+                    Growth.UNKNOWN,
+                    Growth.GROWS,
+                    Growth.NONE,
+                    Growth.UNKNOWN,
+                    Growth.GROWS);
 
     /** An event-sourced state machine whose state is the entry that changed it last. */
     interface Decider extends DecidingState.Decider<EntryId> {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The heaps of the nodes fill up and empty again. {@link GrowthLedger} has the properties. */
+/** The nodes' heaps or disks fill up and empty again. {@link GrowthLedger} has the properties. */
 final class SimHeaps implements SimFeature {
     private static final int STEPS_PER_CHANGE = 60;
 
@@ -15,18 +15,25 @@ final class SimHeaps implements SimFeature {
     private final Simulation run;
     private final SplittableRandom chance;
     private final boolean active;
+    private final boolean ofDisks;
 
     SimHeaps(Simulation run) {
         this.run = run;
         this.chance = run.draws().of("heaps");
         this.active = run.draws().has("full heaps", 20);
+        this.ofDisks = run.draws().has("full disks", 40);
+    }
+
+    private void set(SimNode n, HeapLevel level) {
+        if (ofDisks) run.disk(n, level);
+        else run.heap(n, level);
     }
 
     @Override
     public void onFaultyStep() {
         if (!active || chance.nextInt(STEPS_PER_CHANGE) != 0) return;
         SimNode n = run.nodes().get(chance.nextInt(run.nodes().size()));
-        run.heap(n, HeapLevel.of(chance.nextInt(HeapLevel.values().length)));
+        set(n, HeapLevel.of(chance.nextInt(HeapLevel.values().length)));
     }
 
     @Override
@@ -55,7 +62,7 @@ final class SimHeaps implements SimFeature {
 
     private void settle(SimNode n, HeapLevel level) {
         run.world().growth().expectKnown(Optional.empty());
-        run.heap(n, level);
+        set(n, level);
         run.pass(REPORT_MILLIS);
         run.world().growth().expectKnown(Optional.of(n));
     }

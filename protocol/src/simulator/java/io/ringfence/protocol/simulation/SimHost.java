@@ -1,6 +1,7 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.message.HeapLevel;
+import io.ringfence.protocol.message.HeapReading;
 
 /** What the replicas of all groups on one simulated node share: clocks, a heap and a database. */
 final class SimHost {
@@ -21,11 +22,25 @@ final class SimHost {
     /** What the node reports of its heap, also after a restart. */
     HeapLevel heap = HeapLevel.ROOM;
 
+    /** Whether that level is reported for the disk instead. */
+    private boolean levelOfDisk;
+
     /** The disk still accepts votes, but no entries. */
     boolean full;
 
     /** The database hangs, so the replicas neither receive nor send messages. */
     boolean hangs;
+
+    void report(HeapLevel level, boolean ofDisk) {
+        heap = level;
+        levelOfDisk = ofDisk;
+    }
+
+    HeapReading reading() {
+        return levelOfDisk
+                ? HeapReading.ROOM.with(heap, new HeapReading.Disk("", 0, 0))
+                : new HeapReading(heap, 0, 0, 0);
+    }
 
     /** Real time has advanced from {@code fromMillis} to {@code toMillis}. */
     void advanceClocks(long fromMillis, long toMillis) {

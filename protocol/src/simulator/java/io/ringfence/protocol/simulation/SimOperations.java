@@ -70,7 +70,12 @@ abstract class SimOperations {
 
     final void heap(SimNode n, HeapLevel level) {
         recorded("heap", n, level.number());
-        n.host.heap = level;
+        n.host.report(level, false);
+    }
+
+    final void disk(SimNode n, HeapLevel level) {
+        recorded("disk", n, level.number());
+        n.host.report(level, true);
     }
 
     /** From the node's next start or tick. */

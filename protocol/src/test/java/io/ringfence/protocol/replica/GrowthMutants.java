@@ -23,6 +23,14 @@ final class GrowthMutants {
                 }
             };
 
+    static final SafetyRules UPDATES_FILL_THE_DISK =
+            new SafetyRules() {
+                @Override
+                public Growth growthOfUpdateOnFullDisk() {
+                    return Growth.NONE;
+                }
+            };
+
     static final SafetyRules DELETES_REJECTED =
             new SafetyRules() {
                 @Override

@@ -431,6 +431,8 @@ public enum Mutant {
     GROWTH_ADMITTED(GrowthMutants.GROWTH_ADMITTED),
     /** Commands of unknown effect pass above the last mark. */
     UNKNOWN_GROWTH_ADMITTED(GrowthMutants.UNKNOWN_GROWTH_ADMITTED),
+    /** Updates of equal size pass below the last mark of a disk. */
+    UPDATES_FILL_THE_DISK(GrowthMutants.UPDATES_FILL_THE_DISK),
     /** Above the last mark every command is rejected. */
     DELETES_REJECTED(GrowthMutants.DELETES_REJECTED),
     /** Only the leader's own heap counts. */

@@ -112,6 +112,10 @@ class MutantTest {
             draws.with("effects", true).with("data format of steps", true);
         }
         if (OF_HEAPS.contains(mutant)) draws.with("full heaps", true);
+        if (mutant == Mutant.UPDATES_FILL_THE_DISK) {
+            draws.with("full disks", true).with("decisions", true);
+        }
+
         draws.with("releases", OF_RELEASES.contains(mutant));
         if (OF_RELEASES.contains(mutant)) {
             draws.with("decisions", true).with("data format of steps", true);

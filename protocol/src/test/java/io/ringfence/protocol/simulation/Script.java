@@ -125,7 +125,10 @@ final class Script {
             case "stumble" -> nodes(w[1]).forEach(world::failJournal);
             case "poison" -> world.localReplicaFails(node(w[1]), new Failure.Permanent("broken"));
             case "fill" -> nodes(w[1]).forEach(n -> n.host.full = true);
-            case "heap" -> node(w[1]).host.heap = HeapLevel.of(Integer.parseInt(w[2]));
+            case "heap", "disk" ->
+                    node(w[1])
+                            .host
+                            .report(HeapLevel.of(Integer.parseInt(w[2])), w[0].equals("disk"));
             case "limit-log" ->
                     nodes(w[1])
                             .forEach(n -> n.logLimit = new LogLimit(Long.parseLong(w[2]), false));
