@@ -190,7 +190,7 @@ final class SimEffects {
                                         c.events(),
                                         c.effects(),
                                         c.metadata()),
-                        timers(before.timers(), entry, c),
+                        timers(before, entry, c),
                         outbox(before.outbox(), entry, c),
                         before.format(),
                         owed(before, c));
@@ -251,8 +251,8 @@ final class SimEffects {
         }
     }
 
-    private NavigableMap<String, Long> timers(
-            NavigableMap<String, Long> before, Entry entry, Content.Decided c) {
+    private NavigableMap<String, Long> timers(Step previous, Entry entry, Content.Decided c) {
+        NavigableMap<String, Long> before = previous.timers();
         Optional<String> due =
                 before.entrySet().stream()
                         .filter(timer -> timer.getValue() <= entry.stampMillis())
@@ -266,7 +266,9 @@ final class SimEffects {
             after.remove(due.get());
             fired++;
         } else if (!c.events().isEmpty() || c.refusal().isPresent()) {
-            Ledger.check(due.isEmpty(), OVERDUE, "at", entry, before);
+            // A frozen partition holds its timers, and still decides on messages (ADR 0076).
+            boolean frozen = previous.pending().isFrozen();
+            Ledger.check(due.isEmpty() || frozen, OVERDUE, "at", entry, before);
         }
         c.effects().cancelled().forEach(after::remove);
         for (ScheduledTimer timer : c.effects().scheduled()) {
