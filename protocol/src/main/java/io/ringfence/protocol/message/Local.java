@@ -108,8 +108,16 @@ public sealed interface Local extends Message {
     /** To a replica: the digest that it requested. */
     record FingerprintTaken(Fingerprint fingerprint) implements Local {}
 
-    /** To a replica: the snapshot that it requested is complete and durable. */
-    record SnapshotWritten(Snapshot snapshot) implements Local {}
+        /**
+     * To a replica: the snapshot that it requested is complete and durable.
+     *
+     * @param diskFull whether the node rejects new data because of its disk
+     */
+    record SnapshotWritten(Snapshot snapshot, boolean diskFull) implements Local {
+        public SnapshotWritten(Snapshot snapshot) {
+            this(snapshot, false);
+        }
+    }
 
     /** To a replica: the store has the first {@code stored} chunks, without a gap. */
     record ChunksFound(SnapshotId snapshot, int stored) implements Local {}

@@ -79,6 +79,25 @@ class ReplicaRestoreTest {
                         new Action.DropChunks(Index.of(12), List.of(at12.id(), AT_8.id())));
     }
 
+        @Test
+    void aFullDiskKeepsNoPreviousSnapshotThatIsLargerThanTheNewOne() {
+        Snapshot smaller =
+                new Snapshot(AT_8.position(), AT_8.chain(), AT_8.state(), AT_8.content(), 1, 100);
+        ReplicaScene full = afterTwoSnapshots(new Local.SnapshotWritten(smaller, true));
+        assertThat(full.state().snapshots().before()).isEmpty();
+        assertThat(full.actions(Action.DropChunks.class))
+                .containsExactly(new Action.DropChunks(Index.of(8), List.of(smaller.id())));
+
+        ReplicaScene withRoom = afterTwoSnapshots(new Local.SnapshotWritten(smaller, false));
+        assertThat(withRoom.state().snapshots().before()).contains(AT_4);
+        ReplicaScene equalSize = afterTwoSnapshots(new Local.SnapshotWritten(AT_8, true));
+        assertThat(equalSize.state().snapshots().before()).contains(AT_4);
+    }
+
+    private static ReplicaScene afterTwoSnapshots(Local.SnapshotWritten second) {
+        return takingAndFollowing(1, TEN, 9).on(new Local.SnapshotWritten(AT_4)).on(second);
+    }
+
     private static VolatileState following() {
         return ReplicaScene.taking(holding()).on(ReplicaScene.open(1, L1, 1)).volatileState();
     }
