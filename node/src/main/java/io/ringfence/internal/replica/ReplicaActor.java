@@ -422,7 +422,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     private Effect<Event, ReplicaState> onTaken(ReplicaState state, Taken m) {
         if (!applier.isCurrent(m.generation())) return Effect().none();
-                if (m.message() instanceof Local.SnapshotWritten written) {
+        if (m.message() instanceof Local.SnapshotWritten written) {
             applier.taker().onEnded();
             volatileState = logKeeper.limited(state, volatileState);
             return decide(state, new Local.SnapshotWritten(written.snapshot(), disk.isFull()));

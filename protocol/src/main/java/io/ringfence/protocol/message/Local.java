@@ -108,7 +108,7 @@ public sealed interface Local extends Message {
     /** To a replica: the digest that it requested. */
     record FingerprintTaken(Fingerprint fingerprint) implements Local {}
 
-        /**
+    /**
      * To a replica: the snapshot that it requested is complete and durable.
      *
      * @param diskFull whether the node rejects new data because of its disk

@@ -162,7 +162,7 @@ final class ReplicaSnapshots {
         Index cut =
                 SnapshotPositions.compactionIndex(
                         settings, volatileState.logLimit(), s.log(), taken.index(), s.snapshot());
-                // A full group gets no further entry, so no later snapshot would free the larger one.
+        // A full group gets no further entry, so no later snapshot would free the larger one.
         Optional<Snapshot> larger = s.snapshot().filter(before -> before.bytes() > taken.bytes());
         if (m.diskFull() && larger.isPresent()) cut = cut.max(larger.get().index().next());
         EntryId base = s.log().idAt(cut).orElseThrow();

@@ -79,7 +79,7 @@ class ReplicaRestoreTest {
                         new Action.DropChunks(Index.of(12), List.of(at12.id(), AT_8.id())));
     }
 
-        @Test
+    @Test
     void aFullDiskKeepsNoPreviousSnapshotThatIsLargerThanTheNewOne() {
         Snapshot smaller =
                 new Snapshot(AT_8.position(), AT_8.chain(), AT_8.state(), AT_8.content(), 1, 100);
