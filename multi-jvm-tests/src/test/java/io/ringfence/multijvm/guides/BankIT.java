@@ -7,6 +7,7 @@ import io.ringfence.multijvm.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -120,7 +121,7 @@ class BankIT {
         var held = hold(OVER_THE_KILL);
         var expiring = hold(List.of(EXPIRES_AFTER_THE_KILL));
         var running = start(SMALL);
-        assertThat(running.get(0).join()).isEqualTo(DONE);
+        assertResults(running.subList(0, 1), DONE);
         assertThat(held).noneMatch(CompletableFuture::isDone);
 
         bank.kill(2);
@@ -166,10 +167,16 @@ class BankIT {
     private List<CompletableFuture<String>> start(List<Order> orders) {
         return orders.stream()
                 .map(
-                        o ->
+                        order ->
                                 CompletableFuture.supplyAsync(
-                                        () -> transfer(1 + o.n() % bank.firstNodes(), o), clients))
+                                        () -> transferPatiently(order), clients))
                 .toList();
+    }
+
+    /** The request may outlast several restores. Only the wait for its result has a limit. */
+    private String transferPatiently(Order order) {
+        int node = 1 + order.n() % bank.firstNodes();
+        return bank.post(node, "/transfer", order.form(), Duration.ofDays(1));
     }
 
     /** Starts the transfers, and waits until each has a timer. */
@@ -212,7 +219,7 @@ class BankIT {
     }
 
     private static void assertResults(List<CompletableFuture<String>> results, String expected) {
-        assertThat(results).map(CompletableFuture::join).containsOnly(expected);
+        for (var result : results) assertThat(result).succeedsWithin(WITHIN).isEqualTo(expected);
     }
 
     private static void await(Supplier<String> response, String part) {

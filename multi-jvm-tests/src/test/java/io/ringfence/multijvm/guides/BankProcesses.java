@@ -133,17 +133,22 @@ final class BankProcesses implements AutoCloseable {
     }
 
     String get(String path) {
-        return untilAnswered(() -> new HttpGet(url(1, path)));
+        return untilAnswered(WITHIN, () -> new HttpGet(url(1, path)));
     }
 
     String getAsOperator(String path) {
-        String response = untilAnswered(() -> new HttpGet(url(101, path)));
+        String response = untilAnswered(WITHIN, () -> new HttpGet(url(101, path)));
         assertThat(response).startsWith("200");
         return response;
     }
 
     String post(int node, String path, String form) {
+        return post(node, path, form, WITHIN);
+    }
+
+    String post(int node, String path, String form, Duration within) {
         return untilAnswered(
+                within,
                 () -> {
                     HttpPost request = new HttpPost(url(node, path));
                     request.setEntity(new StringEntity(form));
@@ -152,11 +157,11 @@ final class BankProcesses implements AutoCloseable {
     }
 
     /** Repeats the request after 503, 504 or a lost connection, as the bank's README says. */
-    private static String untilAnswered(Supplier<HttpUriRequestBase> request) {
+    private static String untilAnswered(Duration within, Supplier<HttpUriRequestBase> request) {
         AtomicReference<String> last = new AtomicReference<>();
         Await.until(
                 request.get() + " is answered",
-                WITHIN,
+                within,
                 () -> {
                     last.set(send(request.get()));
                     return !last.get().matches("(?s)(503|504|lost) .*");
