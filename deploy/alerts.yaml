@@ -275,7 +275,7 @@ groups:
           summary: >-
             Partitions of {{ $labels.group }} lack a replica. Start the node that ./ringfence partitions shows as down,
             or drain it.
-          manual: docs/use/partitions.md#add-and-remove-nodes
+          manual: docs/operate/partitions.md#add-and-remove-nodes
 
       - alert: RingfenceMovesStuck
         expr: min by (cluster, namespace, job, group) (ringfence_partitions_moves) > 0
@@ -285,4 +285,4 @@ groups:
           summary: >-
             Replicas of {{ $labels.group }} have been moving for two hours. Check with ./ringfence partitions that the
             moves advance.
-          manual: docs/use/partitions.md#add-and-remove-nodes
+          manual: docs/operate/partitions.md#add-and-remove-nodes
