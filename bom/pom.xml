@@ -205,10 +205,11 @@
                                     | GuardedTls | HostedGroup | HostedPartitions | LeaderTask | Readiness | Registration
                                     | ReplicaHost | ReplicaSetup | ReplicaStatus | Ringfence | RingfenceConfig).java]</include>
                                 <include>%regex[(?x)io/ringfence/api/(package-info | AkkaCodec | Applied | Change
-                                    | Changes | Codec | Consistency | Context | Decision | EventCodec | EventSourced
-                                    | GroupClient | GroupMessage | GroupSession | HashTrieMap | JsonCodec | JsonMapping
-                                    | NotDone | Outcome | Partitioned | PartitionedClient | RingfenceClient
-                                    | SnapshotCodec | StateMachine | WatchEnded).java]</include>
+                                    | Changes | Codec | Consistency | Context | Decision | Effects | EventCodec
+                                    | EventSourced | GroupClient | GroupMessage | GroupSession | HashTrieMap | JsonCodec
+                                    | JsonMapping | NotDone | Outcome | Partitioned | PartitionedClient
+                                    | RingfenceClient | SnapshotCodec | StateMachine | Submitter
+                                    | WatchEnded).java]</include>
                                 <include>%regex[(?x)io/ringfence/api/coordination/(package-info | FencingTokens
                                     | LeaseGroupSetup | RingfenceLease).java]</include>
                                 <include>%regex[(?x)io/ringfence/app/(package-info | Main).java]</include>

@@ -24,7 +24,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A {@link GroupClient} on a node that hosts a replica of the group. It adds the operations that
- * need such a node, such as the status, membership changes and backups.
+ * need such a node, such as the status, membership changes and backups. It is not a {@link
+ * io.ringfence.api.Submitter}: to apply a command exactly once, use {@link HostedGroup#submit} or
+ * {@link #session()}.
  *
  * <p>This node's replica serves reads of {@link Consistency.Kind#LOCAL} and {@link
  * Consistency.Kind#AT_LEAST}, the former also while there is no leader. Watches receive the changes

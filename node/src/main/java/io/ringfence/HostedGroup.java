@@ -1,24 +1,33 @@
 package io.ringfence;
 
 import akka.Done;
+import akka.NotUsed;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.stream.javadsl.Source;
 import io.micrometer.observation.ObservationRegistry;
+import io.ringfence.api.Change;
+import io.ringfence.api.Changes;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.GroupSession;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.Submitter;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.SessionRequester;
+import io.ringfence.api.internal.client.Watches;
+import io.ringfence.internal.LocalGroupHandle;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.outbox.Outbox;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.effects.Metadata;
@@ -46,7 +55,7 @@ import java.util.function.Supplier;
  * @param <C> commands and queries
  * @param <R> replies
  */
-public final class HostedGroup<C, R> {
+public final class HostedGroup<C, R> implements Submitter<C, R> {
     private static final int STATUS_SECONDS = 5;
     private static final ServingState STARTING =
             new ServingState.NotServing("the node is starting");
@@ -342,6 +351,7 @@ public final class HostedGroup<C, R> {
      * {@code Unknown} when {@code within} has passed, or when the cluster downed this node after
      * the command was sent.
      */
+    @Override
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
         return submit(command, Map.of(), within);
     }
@@ -379,8 +389,38 @@ public final class HostedGroup<C, R> {
 
     /** Like {@link GroupHandle#query}. Also waits while this node is not a cluster member. */
     public CompletionStage<Outcome<R>> query(C query, Duration within) {
+        return query(query, Consistency.LINEARIZABLE, within);
+    }
+
+    /** Like {@link #query(Object, Duration)}, with the given consistency. */
+    public CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within) {
         Deadline deadline = Deadline.after(within);
-        return request(deadline, here -> here.query(query, deadline.left()));
+        return request(deadline, here -> here.query(query, consistency, deadline.left()));
+    }
+
+    /** Like {@link GroupHandle#changes}. Also waits while this node is not a cluster member. */
+    public CompletionStage<Outcome<Changes<R>>> changes(C query, Index from, Duration within) {
+        Deadline deadline = Deadline.after(within);
+        return request(deadline, here -> here.changes(query, from, deadline.left()));
+    }
+
+    /**
+     * Like {@link GroupHandle#watch}, but the stream continues when the host replaces its actor
+     * system, unless the stream runs on that system. It completes when the host is closed.
+     */
+    public Source<Change<R>, NotUsed> watch(C query, Index from) {
+        return new Watches.Feed<R>(
+                        (next, within) -> changes(query, next, within),
+                        () -> hasEnded() && !hasStoppedReplica(),
+                        this::hasStoppedReplica)
+                .from(from);
+    }
+
+    private boolean hasStoppedReplica() {
+        return serving() instanceof ServingState.Poisoned
+                || lastHandle
+                        .filter(here -> ((LocalGroupHandle<C, R>) here).hasStopped())
+                        .isPresent();
     }
 
     /**

@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.Ringfence.Afterwards;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.Submitter;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
@@ -72,7 +73,7 @@ import org.slf4j.LoggerFactory;
  * @param <C> commands and queries
  * @param <R> replies
  */
-public final class ReplicaHost<C, R> implements AutoCloseable {
+public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
 
     private static final String STATUS_DIRECTORY = "ringfence.status.directory";
@@ -328,6 +329,7 @@ public final class ReplicaHost<C, R> implements AutoCloseable {
     }
 
     /** Calls {@link HostedGroup#submit} on the first group. */
+    @Override
     public CompletionStage<Outcome<R>> submit(C command, Duration within) {
         return submit(command, Map.of(), within);
     }

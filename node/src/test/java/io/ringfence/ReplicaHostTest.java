@@ -14,9 +14,12 @@ import akka.cluster.typed.Down;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.ringfence.api.Change;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
+import io.ringfence.api.Submitter;
+import io.ringfence.api.WatchEnded;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.GroupActorMessage;
 import io.ringfence.machines.AtomicCounter;
@@ -31,12 +34,12 @@ import io.ringfence.machines.LeaseReply.Granted;
 import io.ringfence.machines.RegistryCommand;
 import io.ringfence.machines.RegistryReply;
 import io.ringfence.machines.Suite;
-import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.StartupException;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
@@ -51,7 +54,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +65,19 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicaHostTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    /** Runs the streams that outlive the actor systems of a host. */
+    private static final ActorSystem<Void> CONSUMER =
+            ActorSystem.create(
+                    Behaviors.empty(),
+                    "consumer",
+                    ConfigFactory.parseString("akka.actor.provider = local"));
+
     @TempDir Path root;
+
+    @AfterAll
+    static void stopConsumer() {
+        CONSUMER.terminate();
+    }
 
     @Test
     void itRecoversWhenItIsDownedAndWhenItsDatabaseDies() throws Exception {
@@ -84,6 +101,44 @@ class ReplicaHostTest {
         try (var counter = start("r1", settings)) {
             assertThat(value(counter.query(new Get(), TIMEOUT))).isEqualTo(5);
         }
+    }
+
+    @Test
+    void aHostedGroupReadsAndWatchesAcrossANewActorSystem() throws Exception {
+        var group = Group.of("counter", new Counter()).withVoters("r1");
+        Config r1 = ConfigFactory.parseString("ringfence.replica = r1").withFallback(settings());
+        var sums = new LinkedBlockingQueue<Long>();
+        CompletionStage<Done> watch;
+        try (var host = ReplicaHost.start(group, root, r1)) {
+            HostedGroup<String, Long> counter = host.group(group);
+            watch =
+                    counter.watch("get", Index.of(1))
+                            .runForeach(change -> sums.add(change.what()), CONSUMER);
+            Submitter<String, Long> session = host.group().toCompletableFuture().join().session();
+            for (Submitter<String, Long> each : List.of(host, counter, session)) {
+                done(each.submit("1", TIMEOUT));
+            }
+            assertThat(done(counter.changes("2", Index.of(1), TIMEOUT)).changes())
+                    .extracting(Change::what)
+                    .containsExactly(2L);
+            TestMember.await(CONSUMER, () -> assertThat(sums).hasSize(3));
+
+            ActorSystem<?> first = host.system();
+            Cluster cluster = Cluster.get(first);
+            cluster.manager().tell(new Down(cluster.selfMember().address()));
+            awaitEnd(first);
+            var written =
+                    (Outcome.Done<Long>) counter.submit("1", TIMEOUT).toCompletableFuture().join();
+            assertThat(done(counter.query("get", Consistency.atLeast(written.at()), TIMEOUT)))
+                    .isEqualTo(4);
+            Consistency ahead = Consistency.atLeast(Integer.MAX_VALUE);
+            assertThat(counter.query("get", ahead, Duration.ofMillis(100)))
+                    .succeedsWithin(TIMEOUT)
+                    .isInstanceOf(Outcome.Rejected.class);
+            TestMember.await(CONSUMER, () -> assertThat(sums).hasSize(4));
+        }
+        assertThat(watch).succeedsWithin(TIMEOUT);
+        assertThat(sums).containsExactly(1L, 2L, 3L, 4L);
     }
 
     @Test
@@ -135,14 +190,15 @@ class ReplicaHostTest {
             TestMember.await(
                     host.system(),
                     () ->
-                            assertThat(done(local(host, get)))
+                            assertThat(
+                                            done(
+                                                    host.group(group)
+                                                            .query(
+                                                                    get,
+                                                                    Consistency.LOCAL,
+                                                                    TIMEOUT)))
                                     .isInstanceOf(RegistryReply.NotFound.class));
         }
-    }
-
-    private static CompletionStage<Outcome<SuiteReply>> local(
-            ReplicaHost<SuiteCommand, SuiteReply> host, SuiteCommand query) {
-        return host.group().thenCompose(here -> here.query(query, Consistency.LOCAL, TIMEOUT));
     }
 
     @Test
@@ -164,6 +220,12 @@ class ReplicaHostTest {
                     .isInstanceOf(Outcome.Rejected.class)
                     .asString()
                     .contains("the rules broke");
+            host.whenEnded().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(host.group(group).watch("get", Index.of(1)).run(CONSUMER))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(WatchEnded.class)
+                    .withMessageContaining("the rules broke");
         }
     }
 

@@ -16,6 +16,9 @@ import java.util.concurrent.CompletionStage;
  * stage; run other blocking work with an {@code …Async} method and your own executor. Cancelling or
  * completing a returned stage does not stop the request.
  *
+ * <p>This type is not a {@link Submitter}, because its {@code submit} uses no session, and does not
+ * send a command again when a leader or a response is lost. For that, use {@link #session}.
+ *
  * @param <C> commands and queries
  * @param <R> replies
  */

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * @param <C> commands
  * @param <R> replies
  */
-public interface GroupSession<C, R> {
+public interface GroupSession<C, R> extends Submitter<C, R> {
     /**
      * Applies a command exactly once. When a leader or a response is lost, the command is sent
      * again until {@code within} is over. If it was applied before, the first reply is returned.
@@ -35,6 +35,7 @@ public interface GroupSession<C, R> {
      *
      * @param within at most a day
      */
+    @Override
     CompletionStage<Outcome<R>> submit(C command, Duration within);
 
     /** Submits a command with metadata: see {@link GroupClient#submit(Object, Map, Duration)}. */

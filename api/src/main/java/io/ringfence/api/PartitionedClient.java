@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  * @param <C> commands and queries
  * @param <R> replies
  */
-public interface PartitionedClient<C, R> {
+public interface PartitionedClient<C, R> extends Submitter<C, R> {
     /**
      * Submits a command that is applied exactly once, also across leader changes and moves, like
      * {@link GroupSession#submit}. The client keeps one session with each partition. The outcome
@@ -23,6 +23,7 @@ public interface PartitionedClient<C, R> {
      *
      * @param within at most a day
      */
+    @Override
     default CompletionStage<Outcome<R>> submit(C command, Duration within) {
         return submit(command, Map.of(), within);
     }

@@ -6,6 +6,7 @@ import akka.stream.javadsl.Source;
 import io.ringfence.api.Change;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.Submitter;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.Map;
@@ -24,11 +25,12 @@ import java.util.function.Predicate;
  * @param <C> commands
  * @param <R> replies
  */
-public interface EntityClient<S, C, R> {
+public interface EntityClient<S, C, R> extends Submitter<C, R> {
     /**
      * Submits a command that is applied exactly once, also across leader changes and moves. See
      * {@link io.ringfence.api.PartitionedClient#submit(Object, Duration)}.
      */
+    @Override
     default CompletionStage<Outcome<R>> submit(C command, Duration within) {
         return submit(command, Map.of(), within);
     }

@@ -62,7 +62,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** The {@link GroupHandle} of a node that hosts a replica of the group. */
-final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaIdentity.Holder {
+public final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaIdentity.Holder {
     private static final Duration BUSY_ALLOWANCE = Duration.ofMinutes(1);
     private static final String STOPPING = "this node stops";
 
@@ -114,7 +114,7 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaIdentity
                         shared.settings().leader().commandBytesMax(),
                         system,
                         request -> refs.take(request, afterOutcomes));
-        this.watches = new Watches<>(requester, () -> shared.published().stopped().isPresent());
+        this.watches = new Watches<>(requester, this::hasStopped);
         this.refs = refs;
         requester.observeBy(shared.traces());
         this.inspector =
@@ -123,6 +123,11 @@ final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaIdentity
                         : Optional.empty();
         this.outboxes = new LocalOutboxes<>(shared, machine, requester);
         this.end = system.getWhenTerminated().toCompletableFuture();
+    }
+
+    /** Whether this node's replica has failed or halted. */
+    public boolean hasStopped() {
+        return shared.published().stopped().isPresent();
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -84,38 +85,47 @@ public final class Watches<C, R> {
 
     /** See {@link io.ringfence.api.GroupClient#watch}. */
     public Source<Change<R>, NotUsed> watch(C query, Index from) {
-        return Source.unfoldAsync(from, next -> poll(query, next)).mapConcat(changes -> changes);
+        return new Feed<R>(
+                        (next, wait) -> changes(query, next, wait),
+                        requester::isTerminated,
+                        stopped)
+                .from(from);
     }
 
-    /** Empty once the actor system has terminated. */
-    private CompletionStage<Optional<Pair<Index, List<Change<R>>>>> poll(C query, Index from) {
-        return changes(query, from, WAIT)
-                .thenCompose(
-                        outcome -> {
-                            if (outcome instanceof Outcome.Done<Changes<R>> done) {
-                                Changes<R> received = done.result();
-                                return CompletableFuture.completedFuture(
-                                        Optional.of(
-                                                Pair.create(received.next(), received.changes())));
-                            }
-                            if (requester.isTerminated()) {
-                                return CompletableFuture.completedFuture(Optional.empty());
-                            }
-                            return isPermanent(outcome)
-                                    ? CompletableFuture.failedFuture(ended(outcome))
-                                    : later(Optional.of(Pair.create(from, List.of())));
-                        });
-    }
+    /**
+     * Turns polls into a stream.
+     *
+     * @param terminated whether no later poll can succeed, so that the stream completes
+     * @param stopped whether the only replica has failed or halted, so that the stream fails
+     */
+    public record Feed<T>(
+            BiFunction<Index, Duration, CompletionStage<Outcome<Changes<T>>>> poll,
+            BooleanSupplier terminated,
+            BooleanSupplier stopped) {
+        public Source<Change<T>, NotUsed> from(Index first) {
+            return Source.unfoldAsync(
+                            first, at -> poll.apply(at, WAIT).thenCompose(o -> next(at, o)))
+                    .mapConcat(changes -> changes);
+        }
 
-    /** Whether the failure is permanent at every node that this client can use. */
-    private boolean isPermanent(Outcome<?> outcome) {
-        if (!(outcome instanceof Outcome.Rejected<?> o)) return false;
-        if (o.rejection() instanceof Rejection.NotServing) return stopped.getAsBoolean();
-        return !(o.rejection() instanceof Rejection.Overloaded);
-    }
+        private CompletionStage<Optional<Pair<Index, List<Change<T>>>>> next(
+                Index from, Outcome<Changes<T>> outcome) {
+            if (outcome instanceof Outcome.Done<Changes<T>> done) {
+                return CompletableFuture.completedFuture(
+                        Optional.of(Pair.create(done.result().next(), done.result().changes())));
+            }
+            if (terminated.getAsBoolean())
+                return CompletableFuture.completedFuture(Optional.empty());
+            return outcome instanceof Outcome.Rejected<?> o && isPermanent(o.rejection())
+                    ? CompletableFuture.failedFuture(new WatchEnded(o.rejection()))
+                    : later(Optional.of(Pair.create(from, List.of())));
+        }
 
-    private static WatchEnded ended(Outcome<?> outcome) {
-        return new WatchEnded(((Outcome.Rejected<?>) outcome).rejection());
+        /** Whether the failure is permanent at every node that this client can use. */
+        private boolean isPermanent(Rejection rejection) {
+            if (rejection instanceof Rejection.NotServing) return stopped.getAsBoolean();
+            return !(rejection instanceof Rejection.Overloaded);
+        }
     }
 
     private static <T> CompletionStage<T> later(T value) {
