@@ -30,9 +30,17 @@ class ChangingPageTest {
     private static final String MACHINES = "state-machines.md";
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final List<String> COUNTERS = List.of("counter-rule", "counter-kind");
-    private static final List<String> STOCKS = List.of("rule", "field");
+    private static final String ACCOUNTS = "accounts";
 
-    private static final String COUNTED = "{'Add':{'item':'tea','pieces':7,'counted':true}}";
+    private static final String READ = "{'Read':{'account':'ann'}}";
+    private static final String WITH_FEE = "{'Transfer':{'from':'ann','to':'bob','fee':1}}";
+
+    /** A rule in {@code decide} that would have rejected an earlier command. */
+    private static final String RULE =
+            """
+            +        if (c.cents() > 5) throw new IllegalStateException("at most 5 at once");
+                     Event debit = new Booked(c.from(), -c.cents(), c.fee());
+            """;
 
     @TempDir Path root;
 
@@ -50,13 +58,16 @@ class ChangingPageTest {
 
     @BeforeEach
     void readThePages() throws IOException {
-        DocumentedRelease first =
+        String imports =
+                "import io.ringfence.api.*; import java.util.*; import java.util.function.*;\n";
+        DocumentedRelease accounts =
                 new DocumentedRelease(
-                        "stock.Stock", block("tutorial.md", "The state machine", "java"));
-        DocumentedRelease stock = first.changed(block("tutorial.md", "The second release", "diff"));
-        add("rule", first, stock);
-        add("field", stock, stock.changed(block(PAGE, "Adding a name", "diff")));
-        String imports = "import io.ringfence.api.*;\n\n";
+                        "Accounts",
+                        imports + block(MACHINES, "Several events, and watches", "java"));
+        add(
+                ACCOUNTS,
+                accounts,
+                accounts.changed(block(PAGE, "Adding a name", "diff")).changed(RULE));
         DocumentedRelease counter =
                 new DocumentedRelease(
                         "Counter", imports + block(MACHINES, "A `StateMachine`", "java"));
@@ -157,25 +168,18 @@ class ChangingPageTest {
         for (String replica : VOTERS) start(replica, earlier);
         for (Node each : nodes.values()) each.node().join(nodes.get("r1").node());
         for (Node each : nodes.values()) each.node().awaitMembersUp(VOTERS.length);
-        for (String group : STOCKS) {
-            assertThat(submit("r1", group, "{'Add':{'item':'tea','pieces':10}}"))
-                    .isEqualTo("{'pieces':10}");
-            assertThat(submit("r2", group, "{'Reserve':{'item':'tea','pieces':6}}"))
-                    .isEqualTo("{'pieces':4}");
-        }
+        assertThat(submit("r2", ACCOUNTS, transfer(6))).isEqualTo(balance(-6));
         for (String group : COUNTERS) {
             assertThat(submit("r1", group, "{'Add':{'amount':120}}")).isEqualTo("120");
         }
 
         replace("r3", "r1", later);
-        assertThat(submit("r3", "field", COUNTED))
-                .contains("waiting for an upgrade", "counted", "r1, r2");
-        assertThat(submit("r3", "field", "{'Add':{'item':'tea'}}")).isEqualTo("{'pieces':4}");
+        assertThat(submit("r3", ACCOUNTS, WITH_FEE))
+                .contains("waiting for an upgrade", "fee", "r1, r2");
+        assertThat(submit("r3", ACCOUNTS, transfer(1))).isEqualTo(balance(-7));
         replace("r2", "r1", later);
         replace("r1", "r2", later);
-        for (String group : STOCKS) {
-            assertThat(submit("r1", group, "{'Read':{'item':'tea'}}")).isEqualTo("{'pieces':4}");
-        }
+        assertThat(submit("r1", ACCOUNTS, READ)).isEqualTo(balance(-7));
         for (String group : COUNTERS) {
             assertThat(submit("r1", group, "{'Read':{}}")).isEqualTo("120");
         }
@@ -187,11 +191,18 @@ class ChangingPageTest {
 
     /** The examples do what the page says, once every member knows them. */
     private void checkLater() {
-        awaitReply("rule", "{'Reserve':{'item':'tea','pieces':2}}", "kept for urgent orders");
-        awaitReply("rule", "{'Reserve':{'item':'tea','urgent':true}}", "{'pieces':4}");
-        awaitReply("field", COUNTED, "{'pieces':7}");
+        awaitReply(ACCOUNTS, transfer(6), "at most 5 at once");
+        awaitReply(ACCOUNTS, WITH_FEE, balance(-8));
         awaitReply("counter-rule", "{'Add':{'amount':120}}", "at most 100 at once");
         awaitReply("counter-kind", "{'Add':{}}", "120");
+    }
+
+    private static String transfer(int cents) {
+        return "{'Transfer':{'from':'ann','to':'bob','cents':%d}}".formatted(cents);
+    }
+
+    private static String balance(int cents) {
+        return "{'cents':{'ann':%d}}".formatted(cents);
     }
 
     private void awaitReply(String group, String command, String reply) {
@@ -200,19 +211,17 @@ class ChangingPageTest {
 
     /** An earlier release is refused for its types, and halts at a later version. */
     private void checkEarlier(String replica) {
-        for (String group : STOCKS) {
-            GroupHandle<Object, Object> handle = nodes.get(replica).groups().get(group);
-            await(
-                    () ->
-                            assertThat(handle.serving().toString())
-                                    .contains("this release is refused", "was removed or renamed"));
-        }
+        GroupHandle<Object, Object> handle = nodes.get(replica).groups().get(ACCOUNTS);
+        await(
+                () ->
+                        assertThat(handle.serving().toString())
+                                .contains("this release is refused", "was removed or renamed"));
         await(
                 () ->
                         assertThat(halted(replica, "counter-rule"))
                                 .contains("this release knows up to version 1"));
         await(() -> assertThat(halted(replica, "counter-kind")).contains("it contains events"));
-        assertThat(submit("r1", "field", "{'Read':{'item':'tea'}}")).isEqualTo("{'pieces':7}");
+        assertThat(submit("r1", ACCOUNTS, READ)).isEqualTo(balance(-8));
     }
 
     private String halted(String replica, String group) {
