@@ -40,4 +40,25 @@ class RingfenceClientTest {
             service.shutdownTestKit();
         }
     }
+
+    /** A leader task is interrupted at any moment, also while a client's actor is starting. */
+    @Test
+    void aNewClientTakesTheRequestOfAnInterruptedThread() {
+        ActorTestKit service = ActorTestKit.create(MEMBER);
+        try {
+            RingfenceClient client = RingfenceClient.get(service.system());
+            for (int i = 0; i < 50; i++) {
+                Thread.currentThread().interrupt();
+                var outcome =
+                        client.group("registry" + i, Registry.codec())
+                                .submit(new Put("k", new byte[1]), Duration.ofMinutes(1));
+
+                assertThat(Thread.interrupted()).as("the interrupt is kept").isTrue();
+                assertThat(outcome).isNotDone();
+            }
+        } finally {
+            Thread.interrupted();
+            service.shutdownTestKit();
+        }
+    }
 }

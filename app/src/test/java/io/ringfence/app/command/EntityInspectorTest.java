@@ -218,7 +218,7 @@ class EntityInspectorTest {
                         .orElseThrow();
         long pause = changeTable(new PlacementChange.Pause()).pause();
         try {
-            await(() -> assertThat(partitions(0).view().isQuiet(pause)).isTrue());
+            await(() -> assertThat(partitions(0).view().notQuiet(pause)).isEmpty());
             submit(new Order.Place("paused", far, 1));
 
             for (JsonNode each : List.of(entity("order", "paused"), entity("stock", far))) {

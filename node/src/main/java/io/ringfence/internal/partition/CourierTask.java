@@ -103,20 +103,21 @@ record CourierTask(
 
         @Override
         public boolean send(int to, List<Channel.Letter> batch, Consumer<List<Result>> then) {
-            if (!gate.enter()) return false;
+            Optional<CompletionStage<List<Result>>> results = gate.pass(() -> deliver(to, batch));
+            results.ifPresent(all -> run.then(all, then));
+            return results.isPresent();
+        }
+
+        private CompletionStage<List<Result>> deliver(int to, List<Channel.Letter> batch) {
             Requester<?, ?> receiver = receivers.apply(to);
-            CompletionStage<List<Outcome<Payload>>> outcomes =
-                    PartitionRouter.all(
+            return PartitionRouter.all(
                             batch.size(),
                             i ->
                                     receiver.submitRaw(
                                             batch.get(i).command(),
                                             batch.get(i).metadata(),
-                                            TIMEOUT));
-            run.then(
-                    outcomes.whenComplete((all, failure) -> gate.leave()),
-                    all -> then.accept(all.stream().map(CourierTask::result).toList()));
-            return true;
+                                            TIMEOUT))
+                    .thenApply(all -> all.stream().map(CourierTask::result).toList());
         }
 
         @Override

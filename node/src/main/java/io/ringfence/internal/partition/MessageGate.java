@@ -2,6 +2,9 @@ package io.ringfence.internal.partition;
 
 import io.ringfence.api.internal.client.Deadline;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Pauses the delivery of all messages from this node, for a backup. Thread-safe. */
 final class MessageGate {
@@ -23,14 +26,24 @@ final class MessageGate {
         return pause != 0 && end.isOver();
     }
 
-    /** Returns false during a pause. Otherwise the caller must {@link #leave}. */
-    synchronized boolean enter() {
+    /** Starts a delivery, which is in flight until it completes or throws. Empty during a pause. */
+    <T> Optional<CompletionStage<T>> pass(Supplier<CompletionStage<T>> delivery) {
+        if (!enter()) return Optional.empty();
+        try {
+            return Optional.of(delivery.get().whenComplete((result, failure) -> leave()));
+        } catch (Throwable e) { // Akka throws InterruptedException without declaring it
+            leave();
+            throw e;
+        }
+    }
+
+    private synchronized boolean enter() {
         if (!end.isOver()) return false;
         inFlight++;
         return true;
     }
 
-    synchronized void leave() {
+    private synchronized void leave() {
         inFlight--;
     }
 

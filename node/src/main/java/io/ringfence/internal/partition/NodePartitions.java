@@ -359,15 +359,19 @@ public final class NodePartitions<C, R> {
     }
 
     private CompletionStage<Outcome<List<EntryId>>> markWhenQuiet(long pause, Deadline end) {
-        if (view().isQuiet(pause)) {
+        List<String> delivering = view().notQuiet(pause);
+        if (delivering.isEmpty()) {
             return PartitionRouter.all(host.count(), p -> mark(p, end.left()))
                     .thenApply(this::entries);
         }
-        if (end.isOver() || table.newest().pause() != pause) {
+        if (end.isOver()) {
             return Requester.rejected(
                     new Rejection.NotServing(
-                            "not all nodes have paused their messages in time, or another backup is"
-                                    + " running"));
+                            "not all nodes have paused their messages in time: check "
+                                    + String.join(", ", delivering)));
+        }
+        if (table.newest().pause() != pause) {
+            return Requester.rejected(new Rejection.NotServing("another backup is running"));
         }
         return Callbacks.after(RETRY_INTERVAL).thenCompose(waited -> markWhenQuiet(pause, end));
     }

@@ -194,11 +194,11 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
                                         .isPresent());
     }
 
-    /** Whether all reachable nodes have stopped delivering messages for that pause. */
-    public boolean isQuiet(long pause) {
+    /** The reachable nodes that have not stopped delivering messages for that pause. */
+    public List<String> notQuiet(long pause) {
         return table.nodes().keySet().stream()
                 .filter(up::contains)
-                .allMatch(
-                        node -> reports.containsKey(node) && reports.get(node).quietAt() == pause);
+                .filter(node -> !reports.containsKey(node) || reports.get(node).quietAt() != pause)
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.ringfence.api.internal.client;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -18,6 +19,20 @@ public final class Actors {
     public static <T> Behavior<T> withTimers(
             BiFunction<ActorContext<T>, TimerScheduler<T>, Behavior<T>> factory) {
         return Behaviors.setup(context -> Behaviors.withTimers(own -> factory.apply(context, own)));
+    }
+
+    /**
+     * Like {@link ActorRef#tell}, which throws an undeclared {@link InterruptedException} while a
+     * top-level actor is starting. The thread keeps its interrupt status.
+     */
+    static <T> void tellUninterruptibly(ActorRef<T> actor, T message) {
+        try {
+            actor.tell(message);
+        } catch (Exception e) {
+            if (!(e instanceof InterruptedException)) throw e;
+            tellUninterruptibly(actor, message);
+            Thread.currentThread().interrupt();
+        }
     }
 
     /**

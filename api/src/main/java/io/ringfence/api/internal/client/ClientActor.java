@@ -132,7 +132,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                         (context, timers) ->
                                 new ClientActor(context, timers, target, fresh, callbacks));
         ActorRef<Command> actor = system.systemActorOf(behavior, name, Props.empty());
-        Runnable wake = () -> actor.tell(new Arrived());
+        Runnable wake = () -> Actors.tellUninterruptibly(actor, new Arrived());
         return new Requester<>(callbacks, codec, bytesMax, system, one -> fresh.add(one, wake));
     }
 

@@ -99,6 +99,6 @@ public record ServiceClient<C, R>(
 
     @Override
     public void subscribeServing(ActorRef<ServingState> subscriber) {
-        ref.tell(new GroupMessage.SubscribeServing<>(subscriber));
+        Actors.tellUninterruptibly(ref, new GroupMessage.SubscribeServing<>(subscriber));
     }
 }
