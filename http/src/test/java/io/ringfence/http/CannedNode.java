@@ -67,6 +67,7 @@ final class CannedNode implements AutoCloseable {
         Map<String, NodeReport> reports = new TreeMap<>();
         for (ReplicaStatus each : replicas) {
             hosts.put(each.replica(), new Placement.Host("", false));
+            if (!each.reachable()) continue;
             List<NodeReport.Replica> own =
                     all.stream().map(p -> report(p, each.replica())).toList();
             reports.put(each.replica(), new NodeReport("", 1 << 20, 1 << 30, 0, own, 0, true, ""));
@@ -80,7 +81,7 @@ final class CannedNode implements AutoCloseable {
                         new TreeMap<>(),
                         new TreeMap<>(),
                         0);
-        PartitionsView view = new PartitionsView(table, reports, hosts.keySet());
+        PartitionsView view = new PartitionsView(table, reports, reports.keySet());
         partitions =
                 Optional.of(
                         new PartitionsStatus(

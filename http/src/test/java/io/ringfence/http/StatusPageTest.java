@@ -365,6 +365,33 @@ class StatusPageTest {
     }
 
     @Test
+    void aNodeThatIsDownIsAProblemUntilItReturns() throws IOException {
+        ReplicaStatus r1 = Replicas.leader("r1", Optional.empty());
+        open(r1, Replicas.follower("r2"), Replicas.unknown("r3"));
+        assertThat(browser.texts("#problems:not([hidden]) li"))
+                .containsExactly(
+                        "The node r3 is down or unreachable: restart it, or see ringfence member"
+                                + " replace");
+
+        node.shows(List.of(r1, Replicas.follower("r2"), Replicas.follower("r3")));
+        browser.await("document.getElementById('problems').hidden");
+
+        node.shows(List.of(r1, Replicas.follower("r2"), Replicas.unknown("r3")));
+        node.showsPartitions(
+                List.of(partition(0, r1, Replicas.follower("r2"), Replicas.unknown("r3"))));
+        browser.open(node.url() + "?partitions");
+        browser.await("location.search == '?partitions' && document.querySelector('#grid .cell')");
+        assertThat(browser.texts("#problems:not([hidden]) li"))
+                .containsExactly(
+                        "The node r3 is down or unreachable: restart it, or add another node and"
+                                + " run ringfence drain r3");
+        assertThat(browser.texts("#health"))
+                .containsExactly("1 of 1 partitions serve, no node may fail. 1 problem");
+        assertThat(browser.errors()).isEmpty();
+        paint("node-down");
+    }
+
+    @Test
     void learnersAreShownSeparatelyWithWhatTheyWaitFor() throws IOException {
         TreeMap<ReplicaId, Members.Aim> learners = new TreeMap<>();
         learners.put(ReplicaId.of("r4"), Members.Aim.toReplace(ReplicaId.of("r2")));

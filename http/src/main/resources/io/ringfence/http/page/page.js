@@ -91,14 +91,25 @@ function headline({ summary, problems = [] }) {
   return summary.replace(problems.join(". "), many(problems.length, "problem", "problems"));
 }
 
+/** The summary of a group without partitions names all problems but the nodes that are down. */
+function showProblems({ health, replicas }) {
+  const problems = health.problems ?? replicas.filter(r => !r.reachable).map(r => "The node "
+    + r.replica + " is down or unreachable: restart it, or see ringfence member replace");
+  byId("problems").hidden = problems.length === 0;
+  // The list is replaced only when it changes, so that a command in it can be selected.
+  if (byId("problem-list").textContent !== problems.join("")) {
+    byId("problem-list").replaceChildren(...problems.map(text => el("li", {}, text)));
+  }
+}
+
 function showHead({ cluster, status }, sinceMillis) {
   const { replicas, health } = cluster;
   const old = sinceMillis > OLD_MILLIS;
   document.title = headline(health) + " – " + cluster.group;
   setText("group", cluster.group ?? "");
   const pill = byId("health");
-  const warned = health.state === "healthy"
-    && (replicas.some(r => r.heap?.warning) || cluster.strangers?.length > 0);
+  const warned = health.state === "healthy" && (health.problems?.length > 0
+    || replicas.some(r => r.heap?.warning) || cluster.strangers?.length > 0);
   pill.dataset.state = old ? "unknown" : warned ? "degraded" : health.state;
   setText("health", (old ? "Last known: " : "") + headline(health));
   byId("nodes").replaceChildren("Nodes: ", ...replicas.map(r => link(r, status.replica)));
@@ -119,6 +130,7 @@ function show() {
   if (known === null) return;
   const { cluster, status, sample } = known;
   showHead(known, sinceMillis);
+  showProblems(cluster);
   if (status.partitioned) {
     if (byId("partitions").hidden) arrangeForPartitions();
     showPartitions(known, ROOT);

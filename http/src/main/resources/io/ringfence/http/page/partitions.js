@@ -76,12 +76,6 @@ export function showPartitions({ placement, cluster, status }, root) {
   const partitions = placement.partitions.map(row => ({ ...row,
     statuses: cluster.partitions.find(p => p.partition === row.partition)?.replicas ?? [],
     silent: status.unanswered.some(p => p.partition === row.partition) }));
-  const { problems } = cluster.health;
-  show("problems", problems.length > 0);
-  // The list is replaced only when it changes, so that a command in it can be selected.
-  if (byId("problem-list").textContent !== problems.join("")) {
-    byId("problem-list").replaceChildren(...problems.map(text => el("li", {}, text)));
-  }
   setText("table", "The table says which nodes host which partition. " + cluster.table.summary);
   const moves = partitions.filter(row => row.move)
     .map(row => row.name + (row.move.grows ? ": a new replica" : " from " + row.move.from)

@@ -37,6 +37,9 @@ public record PartitionsStatus(
         List<ReplicaStatus> table,
         ServingState serving,
         List<Stranger> strangers) {
+    private static final String DOWN =
+            "The node %s is down or unreachable: restart it, or add another node and run ringfence"
+                    + " drain %s";
 
     /** Asks all replicas. Fails while the node has no actor system. */
     public static CompletionStage<PartitionsStatus> of(HostedPartitions<?, ?> hosted) {
@@ -68,18 +71,21 @@ public record PartitionsStatus(
         JsonObject placement = new PartitionsJson(group, view).health();
         List<String> problems = new ArrayList<>(GroupHealth.sentences(strangers, true));
         if (!view.table().rows().isEmpty()) problems.addAll(problems());
+        if (!problems.isEmpty()) {
+            placement.replace("state", State.HEALTHY.text(), State.DEGRADED.text());
+        }
+        // A node that is down degrades the group only through the replicas that it hosts.
+        List<String> down =
+                view.table().nodes().keySet().stream().filter(n -> !view.up().contains(n)).toList();
+        problems.addAll(0, down.stream().map(node -> DOWN.formatted(node, node)).toList());
         List<String> sentences = new ArrayList<>(problems);
         sentences.add(0, placement.get("summary").toString());
         List<String> warnings = GroupHealth.warnings(table);
         warnings.addAll(GroupHealth.sentences(strangers, false));
         if (!warnings.isEmpty()) sentences.add("Warning: " + String.join("; ", warnings));
-        if (!problems.isEmpty()) {
-            placement.replace("state", State.HEALTHY.text(), State.DEGRADED.text());
-        }
-        List<String> nodes = List.copyOf(view.table().nodes().keySet());
         return placement
                 .and("summary", String.join(". ", sentences))
-                .and("missing", nodes.stream().filter(n -> !view.up().contains(n)).toList())
+                .and("missing", down)
                 .and("problems", problems);
     }
 

@@ -9,7 +9,9 @@ import io.ringfence.Failover;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.http.Replicas;
+import io.ringfence.http.internal.message.JsonObject;
 import io.ringfence.internal.context.ReplicaIdentity.Stranger;
+import io.ringfence.internal.partition.NodeReport;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.ServingState;
@@ -23,6 +25,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
 /** What the status of a group says about its partitions. */
@@ -99,6 +102,56 @@ class PartitionsStatusTest {
                 .singleElement()
                 .asString()
                 .startsWith("The outbox mails fails in g-1:");
+    }
+
+    @Test
+    void aNodeThatIsDownIsTheFirstProblem() {
+        JsonObject health = healthWithout("r3", with(failing("mails", 10_000, Optional.empty())));
+
+        assertThat(health.get("problems"))
+                .asInstanceOf(InstanceOfAssertFactories.list(String.class))
+                .satisfiesExactly(
+                        first ->
+                                assertThat(first)
+                                        .startsWith("The node r3 is down")
+                                        .endsWith("drain r3"),
+                        second -> assertThat(second).startsWith("The outbox mails fails"));
+        assertThat(health).containsEntry("state", "degraded");
+    }
+
+    @Test
+    void aDrainedNodeThatIsDownDoesNotDegradeTheGroup() {
+        JsonObject health = healthWithout("r4", LEADER);
+
+        assertThat(health.get("problems")).asString().contains("The node r4 is down");
+        assertThat(health).containsEntry("state", "healthy");
+    }
+
+    /** One partition on r1 to r3, which r1 leads, in a cluster of four nodes. */
+    private static JsonObject healthWithout(String down, ReplicaStatus leader) {
+        SortedMap<String, Placement.Host> hosts = new TreeMap<>();
+        Map<String, NodeReport> reports = new TreeMap<>();
+        for (String node : List.of("r1", "r2", "r3", "r4")) {
+            hosts.put(node, new Placement.Host("", node.equals("r4")));
+            long epoch = node.equals("r1") ? 5 : 0;
+            var replica =
+                    new NodeReport.Replica(
+                            0, "", true, epoch, 0, -1, NodeReport.Backlog.NONE, false, false);
+            reports.put(
+                    node, new NodeReport("", 1 << 20, 1 << 30, 0, List.of(replica), 0, true, ""));
+        }
+        reports.remove(down);
+        Row row = new Row(List.of("r1", "r2", "r3"), Optional.empty(), true, 0, 0);
+        Placement placement =
+                new Placement(1, hosts, List.of(row), new TreeMap<>(), new TreeMap<>(), 0);
+        return new PartitionsStatus(
+                        "g",
+                        new PartitionsView(placement, reports, reports.keySet()),
+                        List.of(partition(0, leader)),
+                        List.of(LEADER),
+                        LEADER.serving(),
+                        List.of())
+                .health();
     }
 
     private static String problemsOfTable(List<Stranger> strangers, ReplicaStatus... table) {
