@@ -4,7 +4,7 @@ import io.ringfence.*
 import io.ringfence.api.*
 import io.ringfence.entity.Entity
 import io.ringfence.entity.internal.EntityMachine
-import io.ringfence.outbox.EntityOutbox
+import io.ringfence.outbox.*
 import io.ringfence.protocol.TypeShape
 import io.ringfence.protocol.types.TypeComparison
 import io.ringfence.testkit.*
@@ -27,6 +27,27 @@ class EntityChecks {
         assertThat(run.state(Cart::class.java, "ann").items).containsExactly("A1")
         assertThat(run.submit(Cart::class.java, Abandon("ann"))).isSameAs(Unit)
         assertThat(run.states(Cart::class.java).keys).containsExactly("all")
+    }
+
+    fun aHandlerWithoutACommandNeedsNoTypeArgument() {
+        val run = MachineRun.entities(Seat(), Cart())
+        val handled = mutableListOf<String>()
+        val handlers = listOf(
+            EntityOutbox.each("sales", Seat.Sold::class.java) { seat, _ -> handled += seat; Optional.empty() },
+            EntityOutbox.each("sales", Seat.Sold::class.java, DeliveryPolicy.DEFAULT) { seat, _ -> handled += seat; Optional.empty() },
+            EntityOutbox.each("sales", Seat.Sold::class.java, object : EntityOutbox.Handler<Seat.Sold> {
+                override fun handle(key: String, next: Published<Seat.Sold>): Optional<*> {
+                    handled += key
+                    return Optional.empty<Any>()
+                }
+            }),
+        )
+        for ((number, handler) in handlers.withIndex()) {
+            run.submit(Seat::class.java, Seat.Hold("A$number", "ann"))
+            run.submit(Seat::class.java, Seat.Buy("A$number"))
+            run.deliver(handler)
+        }
+        assertThat(handled).containsExactly("A0", "A1", "A2")
     }
 
     fun theTestkitChecksThem() {

@@ -39,7 +39,8 @@ public final class EntityOutbox<E> {
          * @param key of the entity. The idempotency key is {@link Published#key}
          * @return a command for any kind of the group, which is decided once
          */
-        Optional<?> handle(String key, Published<E> next) throws Exception;
+        @SuppressWarnings("ExtendsObject") // Kotlin infers Optional.empty() from the bound
+        Optional<? extends Object> handle(String key, Published<E> next) throws Exception;
     }
 
     /** Like {@link Outbox.SqlHandler}, with the key of the entity. */

@@ -10,6 +10,7 @@ import japicmp.config.Options;
 import japicmp.filter.ClassFilter;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
+import japicmp.model.JApiMethod;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.ByteArrayInputStream;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.ClassPool;
 import javassist.CtClass;
+import javassist.CtMethod;
 import javassist.Modifier;
 import javassist.NotFoundException;
 import org.junit.jupiter.api.Test;
@@ -103,9 +105,19 @@ class ReleasedApiIT {
         report.setOutputOnlyModifications(true);
         // This also removes the members that are neither public nor protected.
         new OutputFilter(report).filter(broken);
+        broken.forEach(type -> type.getMethods().removeIf(ReleasedApiIT::onlyNamesABound));
         broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
         if (broken.isEmpty()) return "";
         return new StdoutOutputGenerator(report, broken).generate();
+    }
+
+    /** In Java, {@code ? extends Object} equals {@code ?} (JLS 4.5.1), but not for japicmp. */
+    private static boolean onlyNamesABound(JApiMethod method) {
+        String before = method.getOldMethod().map(CtMethod::getGenericSignature).orElse("");
+        String now = method.getNewMethod().map(CtMethod::getGenericSignature).orElse("");
+        return method.getCompatibilityChanges().isEmpty()
+                && !before.equals(now)
+                && before.equals(now.replace("+Ljava/lang/Object;", "*"));
     }
 
     /** The jars of the published modules of a checkout. */
