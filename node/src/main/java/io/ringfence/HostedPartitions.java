@@ -153,6 +153,11 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     }
 
     @Override
+    public CompletionStage<Outcome<R>> submit(C command, Duration within) {
+        return submit(command, Map.of(), within);
+    }
+
+    @Override
     public CompletionStage<Outcome<R>> submit(
             C command, Map<String, String> metadata, Duration within) {
         Deadline deadline = Deadline.after(within);
