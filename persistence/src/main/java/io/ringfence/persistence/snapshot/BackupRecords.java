@@ -9,7 +9,6 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.function.LongConsumer;
@@ -40,16 +39,13 @@ public final class BackupRecords implements Iterator<byte[]> {
             throws IOException {
         BackupRecords records = new BackupRecords(in, snapshot.bytes(), progress);
         try {
-            String header =
-                    new String(
-                            records.take(RecordStream.HEADER.length()), StandardCharsets.US_ASCII);
+            int version =
+                    RecordStream.readVersion(
+                            records::take,
+                            why -> new IOException("the backup's snapshot is unreadable: " + why));
             return new SnapshotRecords(
-                    header.equals(RecordStream.HEADER)
-                            ? Sessions.NONE
-                            : SessionCodec.decode(records),
-                    header.equals(RecordStream.HEADER_WITH_EFFECTS)
-                            ? EffectsCodec.decode(records)
-                            : PendingEffects.NONE,
+                    version >= 2 ? SessionCodec.decode(records) : Sessions.NONE,
+                    version >= 3 ? EffectsCodec.decode(records) : PendingEffects.NONE,
                     records);
         } catch (UncheckedIOException e) {
             throw e.getCause();

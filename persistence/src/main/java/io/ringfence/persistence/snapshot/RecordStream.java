@@ -3,6 +3,8 @@ package io.ringfence.persistence.snapshot;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /** The snapshot format before chunking: a fixed-size header, then length-prefixed records. */
 public final class RecordStream {
@@ -22,6 +24,24 @@ public final class RecordStream {
 
     static byte[] bytes(String header) {
         return header.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /**
+     * Reads the header, and returns the version of the snapshot.
+     *
+     * @param take reads that many bytes
+     * @param unknown creates the exception for any other header, from the reason
+     */
+    static <X extends Exception> int readVersion(
+            IntFunction<byte[]> take, Function<String, X> unknown) throws X {
+        return switch (new String(take.apply(HEADER.length()), StandardCharsets.US_ASCII)) {
+            case HEADER -> 1;
+            case HEADER_WITH_SESSIONS -> 2;
+            case HEADER_WITH_EFFECTS -> 3;
+            default ->
+                    throw unknown.apply(
+                            "it does not start with a snapshot header of version 1 to 3");
+        };
     }
 
     static MessageDigest sha256() {

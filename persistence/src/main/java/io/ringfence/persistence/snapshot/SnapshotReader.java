@@ -11,7 +11,6 @@ import io.ringfence.protocol.session.Sessions;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -171,15 +170,8 @@ public final class SnapshotReader implements Iterator<byte[]> {
 
     /** Returns the version of the snapshot. */
     private int readHeader() {
-        byte[] plain = RecordStream.bytes(RecordStream.HEADER);
-        byte[] found = take(plain.length);
-        if (Arrays.equals(RecordStream.bytes(RecordStream.HEADER_WITH_SESSIONS), found)) return 2;
-        if (Arrays.equals(RecordStream.bytes(RecordStream.HEADER_WITH_EFFECTS), found)) return 3;
-        if (Arrays.equals(plain, found)) return 1;
-        failure =
-                new ChunkFailure.Corrupt(
-                        snapshot, "it does not start with a snapshot header of version 1 to 3");
-        throw failure;
+        return RecordStream.readVersion(
+                this::take, why -> failure = new ChunkFailure.Corrupt(snapshot, why));
     }
 
     /** Reads the next bytes. The size is untrusted, so it is checked before allocating. */
