@@ -116,7 +116,7 @@ final class LogKeeper {
         if (ReplicaDisk.bytesAfterSnapshot(state) > roomBytes - roomBytes / 4) return true;
         long pauseMillis = Math.max(FULL_PAUSE_MILLIS, 3 * pace.lastMillis());
         long idleMillis = shared.clock().nowMillis() - pace.sinceMillis();
-        return disk.isFull() && (pace.lastMillis() < 0 || idleMillis >= pauseMillis);
+        return disk.isFull() && (!pace.wasTimed() || idleMillis >= pauseMillis);
     }
 
     private boolean isPausing() {

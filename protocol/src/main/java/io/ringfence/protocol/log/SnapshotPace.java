@@ -10,10 +10,9 @@ import java.util.Optional;
  *
  * @param at the entry of the snapshot in progress; zero without one
  * @param sinceMillis when that snapshot started
- * @param lastMillis how long the previous snapshot took; negative if that is unknown
+ * @param lastMillis how long the previous snapshot took, or {@link #UNTIMED}
  * @param fromBytes the {@link LogPosition#totalBytes()} at which the log ended when it started
- * @param allowedBytes the total size up to which the log may grow by now; negative while writes are
- *     not paced
+ * @param allowedBytes the total size up to which the log may grow by now, or {@link #UNPACED}
  */
 public record SnapshotPace(
         Index at,
@@ -22,10 +21,18 @@ public record SnapshotPace(
         long lastMillis,
         long fromBytes,
         long allowedBytes) {
-    public static final SnapshotPace NONE = new SnapshotPace(Index.ZERO, 0, 0, -1, 0, -1);
+    private static final long UNTIMED = -1;
+    private static final long UNPACED = -1;
+
+    public static final SnapshotPace NONE = new SnapshotPace(Index.ZERO, 0, 0, UNTIMED, 0, UNPACED);
 
     /** To wait for the end of a quicker snapshot costs less than to be paced by it. */
     private static final long SLOW_MILLIS = 1_000;
+
+    /** After a quick snapshot, pacing starts at this many times its duration, plus the grace. */
+    private static final int OVERDUE_FACTOR = 2;
+
+    private static final long OVERDUE_GRACE_MILLIS = 250;
 
     /** Assumed until a snapshot was timed: half of the default rate limit. */
     private static final long BYTES_PER_MILLI = 16 << 10;
@@ -39,6 +46,9 @@ public record SnapshotPace(
     /** The room divided by this is released at once. */
     private static final int ADVANCE_DIVISOR = 16;
 
+    /** A snapshot gets at least the free part of the log divided by this. */
+    private static final int ROOM_MIN_DIVISOR = 16;
+
     /**
      * A snapshot in progress.
      *
@@ -46,13 +56,17 @@ public record SnapshotPace(
      * @param readBack the part that was read back, from 0 to 1
      */
     public record Work(LogPosition at, long lastBytes, long writtenBytes, double readBack) {
-        /**
-         * Writing counts two thirds. The more a snapshot outgrows the last, the more may follow.
-         */
+        /** Writing counts this many times as much as reading back. */
+        private static final int WRITE_WEIGHT = 2;
+
+        private static final double OUTGROWN_WRITTEN_MIN = 0.5;
+
+        /** The more a snapshot outgrows the last, the more may follow. */
         double progress() {
-            if (readBack > 0) return (2 + readBack) / 3;
+            if (readBack > 0) return (WRITE_WEIGHT + readBack) / (WRITE_WEIGHT + 1);
             double ratio = (writtenBytes + 1.0) / (lastBytes + 1.0);
-            return (ratio < 1 ? ratio : Math.max(0.5, 1 / ratio)) * 2 / 3;
+            double written = ratio < 1 ? ratio : Math.max(OUTGROWN_WRITTEN_MIN, 1 / ratio);
+            return written * WRITE_WEIGHT / (WRITE_WEIGHT + 1);
         }
     }
 
@@ -61,23 +75,30 @@ public record SnapshotPace(
         Index running = work.map(w -> w.at().id().index()).orElse(Index.ZERO);
         if (!running.equals(at)) {
             long tookMillis = at.equals(Index.ZERO) ? lastMillis : now - sinceMillis;
-            return new SnapshotPace(running, now, now, tookMillis, totalBytes(log), -1)
+            return new SnapshotPace(running, now, now, tookMillis, totalBytes(log), UNPACED)
                     .after(work, log, limit, now);
         }
-        boolean endsSoon = wasQuick() && now - sinceMillis < 2 * lastMillis + SLOW_MILLIS / 4;
-        if (work.isEmpty() || endsSoon) return this;
+        long overdueMillis = OVERDUE_FACTOR * lastMillis + OVERDUE_GRACE_MILLIS;
+        if (work.isEmpty() || (wasQuick() && now - sinceMillis < overdueMillis)) return this;
         return new SnapshotPace(
                 at, sinceMillis, now, lastMillis, fromBytes, allowed(work.get(), log, limit, now));
     }
 
+    /** Whether the duration of a previous snapshot is known. */
+    public boolean wasTimed() {
+        return lastMillis != UNTIMED;
+    }
+
     /** Whether the previous snapshot was too quick to pace writes. */
     public boolean wasQuick() {
-        return lastMillis >= 0 && lastMillis < SLOW_MILLIS;
+        return wasTimed() && lastMillis < SLOW_MILLIS;
     }
 
     private long allowed(Work work, Log log, LogLimit limit, long now) {
         long total = totalBytes(log);
-        if (allowedBytes < 0) return total + roomBytes(work, log, limit, total) / ADVANCE_DIVISOR;
+        if (allowedBytes == UNPACED) {
+            return total + roomBytes(work, log, limit, total) / ADVANCE_DIVISOR;
+        }
         long passedMillis = now - nowMillis;
         double leftMillis = passedMillis + estimatedMillis(work, now) * (MARGIN - work.progress());
         double rate = roomBytes(work, log, limit, allowedBytes) / leftMillis;
@@ -91,7 +112,7 @@ public record SnapshotPace(
         long nextEnd = work.at().totalBytes() + limit.bytes() - limit.reserveBytes();
         long all = Math.max(0, endBytes(log, limit) - from);
         // The limit may have fallen since that half was used.
-        return Math.min(all, Math.max(all / 16, (fromBytes + nextEnd) / 2 - from));
+        return Math.min(all, Math.max(all / ROOM_MIN_DIVISOR, (fromBytes + nextEnd) / 2 - from));
     }
 
     private static long totalBytes(Log log) {
@@ -99,7 +120,7 @@ public record SnapshotPace(
     }
 
     private double estimatedMillis(Work work, long now) {
-        long last = lastMillis < 0 ? work.lastBytes() / BYTES_PER_MILLI : lastMillis;
+        long last = wasTimed() ? lastMillis : work.lastBytes() / BYTES_PER_MILLI;
         return (now - sinceMillis + LAST_WEIGHT * Math.max(SLOW_MILLIS, last))
                 / (work.progress() + LAST_WEIGHT);
     }
@@ -110,7 +131,7 @@ public record SnapshotPace(
 
     /** The limit, with the room that is saved for the rest of the snapshot. */
     public LogLimit saving(Log log, LogLimit limit) {
-        if (allowedBytes < 0 || limit.failing()) return limit;
+        if (allowedBytes == UNPACED || limit.failing()) return limit;
         return new LogLimit(limit.bytes(), false, Math.max(1, endBytes(log, limit) - allowedBytes));
     }
 }
