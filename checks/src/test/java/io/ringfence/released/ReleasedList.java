@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 /** What the release offered, a name a line. */
 enum ReleasedList {
     SETTINGS("settings.conf"),
-    COMMANDS("commands.txt");
+    COMMANDS("commands.txt"),
+    APP_CLASSES("app-classes.txt");
 
     private final Path file;
 

@@ -3,6 +3,10 @@ package io.ringfence.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
@@ -12,8 +16,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The released settings and commands still exist. They are listed in {@code resources/released};
- * for a release, {@code -Drewrite} replaces the lists. {@code ReleasedApiIT} checks the Java API.
+ * The released settings and commands still exist, and {@code app} has no further public classes.
+ * They are listed in {@code resources/released}; for a release, {@code -Drewrite} replaces the
+ * lists. {@code ReleasedApiIT} checks the Java API.
  */
 class ReleasedNamesTest {
 
@@ -49,5 +54,28 @@ class ReleasedNamesTest {
         assertThat(offered)
                 .as("commands, their options and parameters")
                 .containsAll(ReleasedList.COMMANDS.lines(() -> offered));
+    }
+
+    @Test
+    void theAppHasNoNewPublicClassOutsideInternalPackages() throws IOException {
+        List<String> offered =
+                new ClassFileImporter()
+                                .withImportOption(new ImportOption.DoNotIncludeTests())
+                                .withImportOption(location -> !location.contains("-tests.jar"))
+                                .importPackages("io.ringfence.app")
+                                .stream()
+                                .filter(ReleasedNamesTest::isVisible)
+                                .map(JavaClass::getName)
+                                .filter(name -> !name.contains(".internal."))
+                                .sorted()
+                                .toList();
+        assertThat(offered)
+                .as("a release freezes these: move new ones to an internal package")
+                .containsExactlyElementsOf(ReleasedList.APP_CLASSES.lines(() -> offered));
+    }
+
+    private static boolean isVisible(JavaClass type) {
+        return type.getModifiers().contains(JavaModifier.PUBLIC)
+                && type.getEnclosingClass().map(ReleasedNamesTest::isVisible).orElse(true);
     }
 }
