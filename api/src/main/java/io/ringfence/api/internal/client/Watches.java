@@ -114,8 +114,9 @@ public final class Watches<C, R> {
                 return CompletableFuture.completedFuture(
                         Optional.of(Pair.create(done.result().next(), done.result().changes())));
             }
-            if (terminated.getAsBoolean())
+            if (terminated.getAsBoolean()) {
                 return CompletableFuture.completedFuture(Optional.empty());
+            }
             return outcome instanceof Outcome.Rejected<?> o && isPermanent(o.rejection())
                     ? CompletableFuture.failedFuture(new WatchEnded(o.rejection()))
                     : later(Optional.of(Pair.create(from, List.of())));
