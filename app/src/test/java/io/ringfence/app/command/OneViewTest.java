@@ -435,6 +435,8 @@ class OneViewTest {
         assertThat(status.at("/health/state").asText()).isEqualTo("not-serving");
         assertThat(status.path("unanswered").findValuesAsText("name")).contains(lost).hasSize(2);
         assertThat(run("status")).containsPattern(lost + " +none");
+        scene.hosts.await(
+                () -> assertThat(run("status")).contains("node r2 is down", "node r3 is down"));
         // Like a node of a release that lacks this actor.
         Adapter.toClassic(scene.hosts.host("r4").system())
                 .actorSelection("/system/ringfence.calls-ledger")
