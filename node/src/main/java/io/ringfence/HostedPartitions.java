@@ -21,10 +21,11 @@ import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.client.KindClient;
 import io.ringfence.internal.NodeGroups;
+import io.ringfence.internal.calls.OperatorCall.Action;
+import io.ringfence.internal.calls.OutboxChange;
+import io.ringfence.internal.calls.PartitionCalls;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.internal.partition.NodePartitions;
-import io.ringfence.internal.partition.OperatorCall.Action;
-import io.ringfence.internal.partition.OutboxChange;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
@@ -56,6 +57,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     private final HostedGroup<?, ?> table;
     private final Map<String, EntityClient<?, ?, ?>> entities = new ConcurrentHashMap<>();
     private volatile Optional<NodePartitions<C, R>> current = Optional.empty();
+    private volatile PartitionCalls calls;
     private volatile String url = "";
 
     HostedPartitions(
@@ -80,7 +82,9 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     }
 
     void start(ActorSystem<?> next) {
-        current = Optional.of(Ringfence.get(next).partitions(group, directory, () -> url));
+        NodePartitions<C, R> node = Ringfence.get(next).partitions(group, directory, () -> url);
+        calls = new PartitionCalls(node);
+        current = Optional.of(node);
     }
 
     /** The client of that kind of entity, if this group has the kind. */
@@ -110,6 +114,15 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      */
     public Optional<NodePartitions<C, R>> current() {
         return table.current().flatMap(any -> current);
+    }
+
+    /**
+     * The operator's calls to the {@link #current} partitions.
+     *
+     * @hidden
+     */
+    public Optional<PartitionCalls> calls() {
+        return current().map(any -> calls);
     }
 
     /**
@@ -269,7 +282,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     private CompletionStage<List<Outcome<Long>>> change(OutboxChange change, Duration within) {
         Deadline end = Deadline.after(within);
         Function<Map<String, Long>, Long> sum = all -> all.values().stream().reduce(0L, Long::sum);
-        return each(end, (node, p) -> change.in(node, p, end).thenApply(done -> done.map(sum)));
+        return each(end, (node, p) -> change.in(calls, p, end).thenApply(done -> done.map(sum)));
     }
 
     private <T> CompletionStage<List<Outcome<T>>> each(

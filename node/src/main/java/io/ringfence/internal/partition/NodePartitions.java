@@ -62,7 +62,6 @@ public final class NodePartitions<C, R> {
     private final Admission admission;
     private final LocalReplicas<C, R> replicas;
     private final LeaderDuties duties;
-    private final PartitionCalls calls;
     private final String release;
     private Deadline reportAt = Deadline.after(Duration.ZERO);
     private List<Object> reported = List.of();
@@ -92,9 +91,6 @@ public final class NodePartitions<C, R> {
         this.admission = new Admission(host, table, inFlight);
         this.replicas = new LocalReplicas<>(host, table, router, gate, this::view, inFlight);
         this.duties = new LeaderDuties(host, table, presence, inFlight);
-        this.calls =
-                new PartitionCalls(
-                        host, this::view, p -> Optional.ofNullable(replicas.running().get(p)));
         PlannerActor.start(host.system(), host.group(), table, presence, this::view);
         registerGauges(host.meters());
         var unused =
@@ -218,8 +214,8 @@ public final class NodePartitions<C, R> {
         return router;
     }
 
-    public PartitionCalls calls() {
-        return calls;
+    public PartitionHost<C, R> host() {
+        return host;
     }
 
     public GroupHandle<?, ?> tableHandle() {
@@ -246,7 +242,11 @@ public final class NodePartitions<C, R> {
 
     /** Empty unless this node runs a replica of the partition. */
     public Optional<GroupHandle<C, R>> replica(int partition) {
-        return Optional.ofNullable(replicas.running().get(partition)).map(RunningReplica::handle);
+        return running(partition).map(RunningReplica::handle);
+    }
+
+    public Optional<RunningReplica<C, R>> running(int partition) {
+        return Optional.ofNullable(replicas.running().get(partition));
     }
 
     /** Registers something with each replica that runs now or later. */
@@ -298,7 +298,7 @@ public final class NodePartitions<C, R> {
     }
 
     private ReadinessRules.State ownState(int partition) {
-        return Optional.ofNullable(replicas.running().get(partition))
+        return running(partition)
                 .map(replica -> NodeReport.Replica.of(partition, replica.shared()).state())
                 .orElse(ReadinessRules.State.UNFIT);
     }

@@ -29,12 +29,12 @@ public record PartitionHost<C, R>(
         MeterFactory meters,
         Path directory,
         Supplier<String> url) {
-    String group() {
+    public String group() {
         return table.shared().group();
     }
 
     /** The id of this node's replicas. */
-    String here() {
+    public String here() {
         return table.shared().replica().name();
     }
 

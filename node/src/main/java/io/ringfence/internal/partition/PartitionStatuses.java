@@ -86,9 +86,7 @@ public final class PartitionStatuses {
     private static boolean holds(PartitionsView view, String node, int partition) {
         List<Row> rows = view.table().rows();
         return (partition < rows.size() && rows.get(partition).nodes().contains(node))
-                || view.replica(node, partition)
-                        .filter(replica -> !replica.role().equals(NodeReport.DELETING))
-                        .isPresent();
+                || view.runs(node, partition);
     }
 
     private CompletionStage<ReplicaStatus> ask(String name, ReplicaId replica, GroupNodes nodes) {

@@ -77,7 +77,14 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
                 .isPresent();
     }
 
-    boolean isReady(String node, int partition) {
+    /** Whether a reachable node has a replica of the partition that it is not deleting. */
+    public boolean runs(String node, int partition) {
+        return replica(node, partition)
+                .filter(r -> !r.role().equals(NodeReport.DELETING))
+                .isPresent();
+    }
+
+    public boolean isReady(String node, int partition) {
         return replica(node, partition).filter(NodeReport.Replica::ready).isPresent();
     }
 

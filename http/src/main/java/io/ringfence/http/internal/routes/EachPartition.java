@@ -10,6 +10,7 @@ import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Request;
+import io.ringfence.internal.calls.PartitionCalls;
 import io.ringfence.internal.partition.NodePartitions;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,11 @@ record EachPartition(String group, HostedPartitions<?, ?> hosted) {
     }
 
     NodePartitions<?, ?> current() {
-        return hosted.current()
+        return calls().partitions();
+    }
+
+    PartitionCalls calls() {
+        return hosted.calls()
                 .orElseThrow(() -> new Refusal(Problem.notServing("the node is starting")));
     }
 

@@ -14,12 +14,12 @@ import io.ringfence.http.internal.server.Access;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
+import io.ringfence.internal.calls.EntitiesInspector;
+import io.ringfence.internal.calls.PartitionsInspector;
 import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.internal.inspect.Listing;
 import io.ringfence.internal.inspect.Listing.Kind;
 import io.ringfence.internal.inspect.Page;
-import io.ringfence.internal.partition.EntitiesInspector;
-import io.ringfence.internal.partition.PartitionsInspector;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.StateUnavailable;
 import java.time.Duration;
@@ -66,31 +66,25 @@ public final class InspectorRoutes {
         this.group = table;
         this.kinds = hosted.kindNames();
         EachPartition each = new EachPartition(name, hosted);
-        this.source =
-                (own, listing, request) ->
-                        readAll(
-                                new PartitionsInspector(
-                                        name,
-                                        hosted.count(),
-                                        each.chosen(request),
-                                        each.current().calls()),
-                                listing,
-                                request,
-                                Requests.timeout(request, settings));
+        this.source = (own, listing, request) -> readAll(each, listing, request, settings);
     }
 
     private CompletionStage<ObjectNode> readAll(
-            PartitionsInspector all, Listing asked, Request request, Duration within) {
+            EachPartition each, Listing asked, Request request, HttpSettings settings) {
+        int count = each.hosted().count();
+        Optional<Integer> only = each.chosen(request);
+        Duration within = Requests.timeout(request, settings);
+        var all = new PartitionsInspector(each.group(), count, only, each.calls(), within);
         Optional<String> from = request.query("from");
         Page first = page(request, OptionalLong.empty());
-        if (kinds.isEmpty()) return all.read(asked, first, from, within);
+        if (kinds.isEmpty()) return all.read(asked, first, from);
         Listing listing = asked.ofEntities(from);
-        EntitiesInspector entities = new EntitiesInspector(all, within);
+        EntitiesInspector entities = new EntitiesInspector(all);
         return switch (listing.kind()) {
             case ENTITIES -> entities.keys(listing, first);
             case ENTITY -> entities.entity(listing, page(request, listing));
             case STATE -> entities.state(listing, page(request, listing));
-            default -> all.read(listing, first, from, within);
+            default -> all.read(listing, first, from);
         };
     }
 

@@ -15,9 +15,9 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.status.StatusJson;
-import io.ringfence.internal.partition.OperatorCall;
-import io.ringfence.internal.partition.OperatorCall.Action;
-import io.ringfence.internal.partition.OutboxChange;
+import io.ringfence.internal.calls.OperatorCall;
+import io.ringfence.internal.calls.OperatorCall.Action;
+import io.ringfence.internal.calls.OutboxChange;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +38,8 @@ record OutboxRoutes(Outboxes outboxes) {
 
     /** The outboxes of one group, or those of all its partitions. */
     interface Outboxes {
+        HttpSettings settings();
+
         CompletionStage<Response> list(Request request);
 
         CompletionStage<Response> change(Request request, OperatorCall call);
@@ -89,7 +91,9 @@ record OutboxRoutes(Outboxes outboxes) {
     private CompletionStage<Response> change(
             Request request, Action action, String encoded, Optional<String> event) {
         String outbox = PercentEncoding.decode("outbox", encoded);
-        return outboxes.change(request, new OperatorCall(action, outbox, event));
+        long millis = Requests.timeout(request, outboxes.settings()).toMillis();
+        return outboxes.change(
+                request, new OperatorCall(action, outbox, event.orElse(null), millis));
     }
 
     /** The result of an {@link OutboxChange}, without the outboxes that needed nothing. */
@@ -114,10 +118,9 @@ record OutboxRoutes(Outboxes outboxes) {
 
         @Override
         public CompletionStage<Response> change(Request request, OperatorCall call) {
-            Duration within = Requests.timeout(request, settings);
+            Duration within = Duration.ofMillis(call.withinMillis());
             return Outcomes.toResponse(
-                    Outcomes.withTimeout(call.run(toLeader(request), within), within),
-                    Outcomes::entry);
+                    Outcomes.withTimeout(call.run(toLeader(request)), within), Outcomes::entry);
         }
 
         @Override

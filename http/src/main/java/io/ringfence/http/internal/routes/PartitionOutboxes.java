@@ -12,12 +12,11 @@ import io.ringfence.http.internal.routes.EachPartition.Result;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.status.PartitionsStatus;
+import io.ringfence.internal.calls.OperatorCall;
+import io.ringfence.internal.calls.OutboxChange;
 import io.ringfence.internal.partition.NodePartitions;
-import io.ringfence.internal.partition.OperatorCall;
-import io.ringfence.internal.partition.OutboxChange;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.effects.Envelope;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,7 @@ record PartitionOutboxes(HttpSettings settings, EachPartition each)
 
     @Override
     public CompletionStage<Response> change(Request request, OperatorCall call) {
-        return call.event().isPresent()
+        return call.event() != null
                 ? one(request, call)
                 : all(request, new OutboxChange(call.action(), Optional.of(call.outbox())));
     }
@@ -64,21 +63,18 @@ record PartitionOutboxes(HttpSettings settings, EachPartition each)
     }
 
     private CompletionStage<Response> one(Request request, OperatorCall call) {
-        Duration within = Requests.timeout(request, settings);
         Optional<Integer> partition = each.chosen(request);
         if (partition.isEmpty()) {
             throw Refusal.badRequest(
                     "each partition has its own event ids: name the partition of this one with"
                             + " --partition, or with the parameter partition");
         }
-        return Outcomes.toResponse(
-                call.send(each.current().calls(), partition.get(), within), Outcomes::entry);
+        return Outcomes.toResponse(call.send(each.calls(), partition.get()), Outcomes::entry);
     }
 
     private CompletionStage<Response> all(Request request, OutboxChange change) {
         Deadline end = Deadline.after(Requests.timeout(request, settings));
-        NodePartitions<?, ?> node = each.current();
-        return each.send(each.chosen(request), p -> change.in(node, p, end))
+        return each.send(each.chosen(request), p -> change.in(each.calls(), p, end))
                 .thenApply(results -> changed(change, results));
     }
 

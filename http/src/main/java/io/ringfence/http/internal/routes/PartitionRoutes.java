@@ -17,10 +17,10 @@ import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.status.PartitionsJson;
 import io.ringfence.http.internal.status.PartitionsStatus;
 import io.ringfence.http.internal.status.StatusRoutes;
-import io.ringfence.internal.partition.Freezing;
+import io.ringfence.internal.calls.Freezing;
+import io.ringfence.internal.calls.OperatorCall;
+import io.ringfence.internal.calls.OperatorCall.Action;
 import io.ringfence.internal.partition.NodePartitions;
-import io.ringfence.internal.partition.OperatorCall;
-import io.ringfence.internal.partition.OperatorCall.Action;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ServingState;
@@ -47,9 +47,9 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
                 .on("GET", "/v1/backup", Access.OPERATE, this::refuseBackup);
         new OutboxRoutes(new PartitionOutboxes(settings, each())).addTo(routes);
         extend(routes, "/v1/snapshot", settings, (p, within) -> current().mark(p, within));
-        extend(routes, "/v1/leader/new-epoch", settings.forOperators(), this::newEpoch);
-        extend(routes, "/v1/leader/promote", settings.forOperators(), this::newEpoch);
-        extend(routes, "/v1/leader/step-down", settings.forOperators(), this::stepDown);
+        extend(routes, "/v1/leader/new-epoch", settings.forOperators(), call(Action.NEW_EPOCH));
+        extend(routes, "/v1/leader/promote", settings.forOperators(), call(Action.NEW_EPOCH));
+        extend(routes, "/v1/leader/step-down", settings.forOperators(), call(Action.STEP_DOWN));
         answerProbes(routes);
     }
 
@@ -142,12 +142,8 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
         return EachPartition.report(body, results, Json::entryId);
     }
 
-    private CompletionStage<Outcome<EntryId>> newEpoch(int partition, Duration within) {
-        return OperatorCall.of(Action.NEW_EPOCH).send(current().calls(), partition, within);
-    }
-
-    private CompletionStage<Outcome<EntryId>> stepDown(int partition, Duration within) {
-        return OperatorCall.of(Action.STEP_DOWN).send(current().calls(), partition, within);
+    private BiFunction<Integer, Duration, CompletionStage<Outcome<EntryId>>> call(Action action) {
+        return (p, in) -> new OperatorCall(action, "", null, in.toMillis()).send(each().calls(), p);
     }
 
     private CompletionStage<Response> drain(Request request) {
@@ -180,9 +176,9 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
     /** Earlier releases would ignore a freeze, but run no entities. */
     private CompletionStage<Response> freeze(Request request, boolean frozen) {
         if (!hasEntities()) throw Refusal.badRequest("only a group of entities can be frozen");
-        Duration within = Requests.timeout(request, settings.forOperators());
-        return each().send(
-                        Optional.empty(), p -> Freezing.send(current().calls(), p, frozen, within))
+        long millis = Requests.timeout(request, settings.forOperators()).toMillis();
+        Freezing call = new Freezing(frozen, millis);
+        return each().send(Optional.empty(), p -> call.send(each().calls(), p))
                 .thenApply(all -> EachPartition.report(new JsonObject(), all, Json::entryId));
     }
 

@@ -16,9 +16,10 @@ import io.ringfence.http.internal.server.Body;
 import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
-import io.ringfence.internal.partition.LeaderTransfers;
-import io.ringfence.internal.partition.LeaderTransfers.Result;
-import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.calls.LeaderTransfers;
+import io.ringfence.internal.calls.LeaderTransfers.Result;
+import io.ringfence.internal.calls.PartitionCalls;
+import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.ServingState;
 import java.time.Duration;
 import java.util.List;
@@ -49,17 +50,18 @@ public record PartitionTransferRoutes(HttpSettings settings, HostedGroup<?, ?> g
         if (to.isEmpty() == from.isEmpty()) {
             throw Refusal.badRequest("the body must be like {\"to\":\"r2\"} or {\"from\":\"r2\"}");
         }
-        NodePartitions<?, ?> partitions =
+        PartitionCalls calls =
                 group.partitions()
-                        .flatMap(all -> all.current())
-                        .filter(all -> !all.view().table().rows().isEmpty())
+                        .flatMap(all -> all.calls())
+                        .filter(all -> !all.partitions().view().table().rows().isEmpty())
                         .orElseThrow(() -> new Refusal(Problem.notServing("the node is starting")));
-        Set<String> nodes = partitions.view().table().nodes().keySet();
+        PartitionsView view = calls.partitions().view();
+        Set<String> nodes = view.table().nodes().keySet();
         if (!nodes.contains(to + from)) {
             String why = "there is no such node; the nodes are " + String.join(", ", nodes);
             throw new Refusal(Problem.rejected(409, why));
         }
-        var transfers = new LeaderTransfers(partitions.view(), partitions.calls(), within);
+        var transfers = new LeaderTransfers(view, calls, within);
         if (to.isEmpty()) {
             return transfers
                     .from(from)
@@ -92,7 +94,8 @@ public record PartitionTransferRoutes(HttpSettings settings, HostedGroup<?, ?> g
         List<JsonObject> each = all.stream().map(this::json).toList();
         String failures =
                 all.stream()
-                        .flatMap(r -> r.whyNot().map(why -> name(r) + ": " + why).stream())
+                        .filter(r -> r.epoch().isEmpty())
+                        .map(r -> name(r) + ": " + r.whyNot())
                         .collect(Collectors.joining("; "));
         return failures.isEmpty()
                 ? Json.response(200, body.and("partitions", each))
@@ -104,11 +107,11 @@ public record PartitionTransferRoutes(HttpSettings settings, HostedGroup<?, ?> g
     private JsonObject json(Result result) {
         JsonObject json =
                 JsonObject.with("partition", result.partition()).and("name", name(result));
-        return result.whyNot().isPresent()
+        return result.epoch().isEmpty()
                 ? json.and("outcome", "unknown").and("reason", result.whyNot())
                 : json.and("outcome", "done")
                         .and("leader", result.to())
-                        .and("epoch", result.epoch());
+                        .and("epoch", result.epoch().get());
     }
 
     private String name(Result result) {

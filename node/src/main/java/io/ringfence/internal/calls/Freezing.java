@@ -1,10 +1,10 @@
-package io.ringfence.internal.partition;
+package io.ringfence.internal.calls;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.wire.Operation;
+import io.ringfence.internal.calls.OperatorCall.Response;
+import io.ringfence.internal.partition.RunningReplica;
 import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.Acknowledgement;
@@ -15,29 +15,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Starts or ends the {@link Freeze} of a partition of entities, from any node. */
-public final class Freezing {
-    static final String NAME = "freeze";
-
-    private Freezing() {}
-
+public record Freezing(boolean frozen, long withinMillis) implements PartitionCalls.Call<Response> {
     /** Never completes exceptionally. */
-    public static CompletionStage<Outcome<EntryId>> send(
-            PartitionCalls calls, int partition, boolean frozen, Duration within) {
-        JsonNode parameters =
-                JsonNodeFactory.instance
-                        .objectNode()
-                        .put("frozen", frozen)
-                        .put("withinMillis", within.toMillis());
-        return calls.call(partition, NAME, parameters, within.plus(OperatorCall.GRACE))
+    public CompletionStage<Outcome<EntryId>> send(PartitionCalls calls, int p) {
+        return calls.call(p, this, Response.class, PartitionCalls.GRACE.plusMillis(withinMillis))
                 .thenApply(OperatorCall::outcome);
     }
 
-    static CompletionStage<JsonNode> serve(RunningReplica<?, ?> replica, JsonNode parameters) {
-        Deadline end = Deadline.after(Duration.ofMillis(parameters.path("withinMillis").asLong()));
-        return (parameters.path("frozen").asBoolean()
-                        ? append(replica, Freeze.START, end)
-                        : unfreeze(replica, end))
-                .thenApply(OperatorCall::json);
+    @Override
+    public CompletionStage<Response> serve(RunningReplica<?, ?> replica) {
+        Deadline end = Deadline.after(Duration.ofMillis(withinMillis));
+        return (frozen ? append(replica, Freeze.START, end) : unfreeze(replica, end))
+                .thenApply(Response::of);
     }
 
     /** The first entry changes nothing, but is later than every freeze so far. */

@@ -1,14 +1,14 @@
-package io.ringfence.internal.partition;
+package io.ringfence.internal.calls;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.internal.calls.PartitionCalls.Answer;
+import io.ringfence.internal.calls.PartitionsInspector.Request;
 import io.ringfence.internal.inspect.Listing;
 import io.ringfence.internal.inspect.Page;
-import io.ringfence.internal.partition.PartitionCalls.Answer;
-import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -20,20 +20,20 @@ import java.util.concurrent.CompletionStage;
  * IllegalStateException} if such a partition does not answer, so that no entity seems absent.
  * Thread-safe.
  */
-public record EntitiesInspector(PartitionsInspector all, Duration within) {
+public record EntitiesInspector(PartitionsInspector all) {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     /** Merges a page of each partition in the order of the ids. */
     public CompletionStage<ObjectNode> keys(Listing listing, Page page) {
-        ObjectNode request = all.request(listing, page);
-        return PartitionRouter.all(all.count(), p -> all.call(p, "", request, within))
+        Request request = new Request(listing, page.search(), page.limit(), all.count());
+        return PartitionRouter.all(all.count(), p -> all.call(p, "", request))
                 .thenApply(answers -> merge(answers, page.limit()));
     }
 
     /** Stops at the first id that some partition has not read. */
-    private ObjectNode merge(List<Answer> answers, int limit) {
+    private ObjectNode merge(List<Answer<ObjectNode>> answers, int limit) {
         NavigableMap<String, Optional<ObjectNode>> byId = new TreeMap<>();
-        for (Answer answer : answers) {
+        for (Answer<ObjectNode> answer : answers) {
             JsonNode own = required(answer);
             for (JsonNode item : own.path("items")) {
                 byId.put(item.path("entity").asText(), Optional.of(from(answer, item)));
@@ -63,7 +63,7 @@ public record EntitiesInspector(PartitionsInspector all, Duration within) {
         if (page.from().isPresent()) return own;
         Listing messages = new Listing(Listing.Kind.MESSAGES, listing.name());
         return own.thenCombine(
-                all.read(messages, page.beside(), Optional.empty(), within),
+                all.read(messages, page.beside(), Optional.empty()),
                 (entity, found) -> {
                     entity.put("moreMessages", found.hasNonNull("next"));
                     entity.set("messages", found.get("items"));
@@ -72,10 +72,10 @@ public record EntitiesInspector(PartitionsInspector all, Duration within) {
     }
 
     private CompletionStage<ObjectNode> fromOwner(String id, Listing listing, Page page) {
-        ObjectNode request = all.request(listing, page).put("partitions", 0);
-        page.from().ifPresent(position -> request.put("from", position));
+        Request request = new Request(listing, page.search(), page.limit(), 0);
+        if (page.from().isPresent()) request = request.at(page.from().getAsLong());
         return all.calls()
-                .call(Partition.of(id, all.count()), PartitionsInspector.OPERATION, request, within)
+                .call(Partition.of(id, all.count()), request, ObjectNode.class, all.within())
                 .thenApply(
                         answer -> {
                             JsonNode result = required(answer);
@@ -84,19 +84,14 @@ public record EntitiesInspector(PartitionsInspector all, Duration within) {
                         });
     }
 
-    private JsonNode required(Answer answer) {
-        return answer.result()
-                .orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        "the entities of %s cannot be read now: %s"
-                                                .formatted(
-                                                        Partition.name(
-                                                                all.group(), answer.partition()),
-                                                        answer.whyNot())));
+    private JsonNode required(Answer<ObjectNode> answer) {
+        if (answer.result().isPresent()) return answer.result().get();
+        String name = Partition.name(all.group(), answer.partition());
+        throw new IllegalStateException(
+                "the entities of %s cannot be read now: %s".formatted(name, answer.whyNot()));
     }
 
-    private static ObjectNode from(Answer answer, JsonNode json) {
+    private static ObjectNode from(Answer<ObjectNode> answer, JsonNode json) {
         return JSON.objectNode().put("partition", answer.partition()).setAll((ObjectNode) json);
     }
 }

@@ -1,10 +1,10 @@
-package io.ringfence.internal.partition;
+package io.ringfence.internal.calls;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
-import io.ringfence.internal.partition.OperatorCall.Action;
+import io.ringfence.internal.calls.OperatorCall.Action;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import java.util.List;
@@ -28,12 +28,10 @@ public record OutboxChange(Action action, Optional<String> outbox) {
 
     /** Applies the change to one partition, from any node. */
     public CompletionStage<Outcome<Map<String, Long>>> in(
-            NodePartitions<?, ?> node, int partition, Deadline end) {
+            PartitionCalls calls, int p, Deadline end) {
         return apply(
-                node.statuses().outboxes(partition, end),
-                name ->
-                        new OperatorCall(action, name, Optional.empty())
-                                .send(node.calls(), partition, end.left()));
+                calls.partitions().statuses().outboxes(p, end),
+                name -> new OperatorCall(action, name, null, end.left().toMillis()).send(calls, p));
     }
 
     /** {@code change} is called with the name of each outbox that needs it. */

@@ -1,9 +1,8 @@
-package io.ringfence.internal.partition;
+package io.ringfence.internal.calls;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.ringfence.GroupHandle;
 import io.ringfence.api.internal.client.PartitionRouter;
+import io.ringfence.internal.partition.PartitionsView;
+import io.ringfence.internal.partition.RunningReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,18 +19,18 @@ public record LeaderTransfers(PartitionsView view, PartitionCalls calls, Duratio
     /**
      * The transfer of one partition.
      *
-     * @param whyNot empty if the node leads, in that epoch
+     * @param epoch in which the node leads; empty if the transfer has failed
      */
-    public record Result(int partition, String to, long epoch, Optional<String> whyNot) {}
+    public record Result(int partition, String to, Optional<Long> epoch, String whyNot) {}
 
-    /** The operation of a replica. */
-    static CompletionStage<JsonNode> run(GroupHandle<?, ?> replica, JsonNode parameters) {
-        Duration within = Duration.ofMillis(parameters.path("withinMillis").asLong());
-        return replica.transfer(parameters.path("to").asText(), within)
-                .thenApply(
-                        outcome ->
-                                JsonNodeFactory.instance.numberNode(
-                                        outcome.orElseThrow().epoch().value()));
+    /** The response is the epoch in which that node leads. */
+    record Request(String to, long withinMillis) implements PartitionCalls.Call<Long> {
+        @Override
+        public CompletionStage<Long> serve(RunningReplica<?, ?> replica) {
+            return replica.handle()
+                    .transfer(to, Duration.ofMillis(withinMillis))
+                    .thenApply(outcome -> outcome.orElseThrow().epoch().value());
+        }
     }
 
     /** Makes the node the leader of each of its partitions. */
@@ -52,7 +51,7 @@ public record LeaderTransfers(PartitionsView view, PartitionCalls calls, Duratio
             Optional<String> to =
                     view.leader(p).filter(at -> !at.equals(node)).or(() -> next(p, node, leaders));
             to.ifPresent(at -> leaders.put(p, at));
-            Result none = new Result(p, "", 0, Optional.of("no other replica is ready to lead"));
+            var none = new Result(p, "", Optional.empty(), "no other replica is ready to lead");
             all.add(
                     to.map(at -> transfer(p, at))
                             .orElseGet(() -> CompletableFuture.completedFuture(none)));
@@ -76,18 +75,8 @@ public record LeaderTransfers(PartitionsView view, PartitionCalls calls, Duratio
     }
 
     private CompletionStage<Result> transfer(int partition, String to) {
-        JsonNode parameters =
-                JsonNodeFactory.instance
-                        .objectNode()
-                        .put("to", to)
-                        .put("withinMillis", within.toMillis());
-        return calls.call(partition, "transfer", parameters, within.plusSeconds(1))
-                .thenApply(
-                        answer ->
-                                new Result(
-                                        partition,
-                                        to,
-                                        answer.result().map(JsonNode::asLong).orElse(0L),
-                                        Optional.of(answer.whyNot()).filter(s -> !s.isEmpty())));
+        Request request = new Request(to, within.toMillis());
+        return calls.call(partition, request, Long.class, within.plus(PartitionCalls.GRACE))
+                .thenApply(answer -> new Result(partition, to, answer.result(), answer.whyNot()));
     }
 }
