@@ -76,8 +76,7 @@ final class PartitionsStatusLines {
         List<String> lines = new ArrayList<>();
         for (JsonNode r : group.path("replicas")) {
             if (!r.path("reachable").asBoolean()) continue;
-            for (String remark : StatusCommand.remarks(r)) {
-                if (remark.matches("timers: \\d+")) continue;
+            for (String remark : StatusCommand.remarks(r, false)) {
                 lines.add(Table.plain(name + " on " + r.path("replica").asText() + ": " + remark));
             }
         }

@@ -99,7 +99,7 @@ public final class StatusCommand extends ClientCommand {
         for (JsonNode r : replicas) table.row(cells(r, commit, epoch));
         List<String> lines = new ArrayList<>(table.lines());
         for (JsonNode r : replicas) {
-            for (String remark : remarks(r)) lines.add(r.path("replica").asText() + ": " + remark);
+            remarks(r, true).forEach(each -> lines.add(r.path("replica").asText() + ": " + each));
         }
         for (JsonNode node : cluster.path("strangers")) lines.add(Table.plain(node.asText()));
         return lines;
@@ -156,7 +156,7 @@ public final class StatusCommand extends ClientCommand {
         return Instant.ofEpochMilli(millis.asLong()).truncatedTo(ChronoUnit.SECONDS);
     }
 
-    static List<String> remarks(JsonNode r) {
+    static List<String> remarks(JsonNode r, boolean withPunctualTimers) {
         List<String> remarks = new ArrayList<>();
         String reason = r.path("serving").path("reason").asText("");
         if (!reason.isEmpty()) remarks.add(reason);
@@ -168,18 +168,14 @@ public final class StatusCommand extends ClientCommand {
         if (!failure.isEmpty()) remarks.add(Table.plain(failure));
         snapshotProgress(r).ifPresent(remarks::add);
         if (isLeader(r) && isReachable(r) && r.has("timers")) {
-            remarks.add(timers(r.path("timers")));
+            String timers = "timers: " + r.at("/timers/count").asLong();
+            long late = r.at("/timers/lateMillis").asLong() / 1000;
+            if (late != 0) remarks.add(timers + ", the earliest is overdue by " + late + " s");
+            else if (withPunctualTimers) remarks.add(timers);
             remarks.addAll(OutboxCommands.problems(r.path("outboxes")));
         }
         if (isReachable(r)) remarks.addAll(OutboxCommands.overdueTasks(r.path("overdueTasks")));
         return remarks;
-    }
-
-    private static String timers(JsonNode timers) {
-        long lateSeconds = timers.path("lateMillis").asLong() / 1000;
-        return "timers: "
-                + timers.path("count").asLong()
-                + (lateSeconds == 0 ? "" : ", the earliest is overdue by " + lateSeconds + " s");
     }
 
     /** The progress of a replica's snapshot transfer; empty if there is none. */

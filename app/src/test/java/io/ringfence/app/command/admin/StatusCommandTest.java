@@ -57,6 +57,27 @@ class StatusCommandTest {
     }
 
     @Test
+    void partitionsHaveALineForEachProblemAndARemarkOnlyOnOverdueTimers() throws IOException {
+        String partition =
+                """
+                {"name": "%s", "leader": "r1", "replicas": [{"replica": "r1", "role": "leader",
+                 "reachable": true, "timers": {"count": 7, "lateMillis": %d}}]}
+                """;
+        String cluster =
+                """
+                {"health": {"summary": "All serve. One. Two", "problems": ["One", "Two"]},
+                 "partitions": [%s, %s]}
+                """
+                        .formatted(
+                                partition.formatted("g-0", 999), partition.formatted("g-1", 2000));
+        List<String> lines = StatusCommand.lines(Json.read(cluster));
+        assertThat(lines).startsWith("All serve.", "One.", "Two", "");
+        assertThat(lines)
+                .filteredOn(line -> line.contains("timers"))
+                .containsExactly("g-1 on r1: timers: 7, the earliest is overdue by 2 s");
+    }
+
+    @Test
     void theClocksAreShown() throws IOException {
         String cluster =
                 """
