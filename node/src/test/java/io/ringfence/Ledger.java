@@ -63,6 +63,9 @@ public class Ledger
     /** While it is set, a credit to an account that starts with "x" throws. */
     volatile boolean broken;
 
+    /** Runs while a leader decides on a credit. */
+    volatile Runnable onCredit = () -> {};
+
     /** Whether credits are published to {@link #CREDITS}. */
     volatile boolean publishes;
 
@@ -86,6 +89,7 @@ public class Ledger
                     .persist(new Debited(pair, c.cents()), Totals.NONE);
         }
         if (command instanceof Credit c) {
+            onCredit.run();
             if (broken && c.account().startsWith("x")) {
                 throw new IllegalStateException("broken for " + c.account());
             }

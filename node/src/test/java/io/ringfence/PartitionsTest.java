@@ -29,10 +29,12 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Metadata;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -204,6 +206,33 @@ class PartitionsTest {
         hosts.machine.broken = false;
         hosts.await(() -> assertThat(hosts.view("r1").backlog(1).parked()).isZero());
         assertThat(received(poisoned)).isEqualTo(before + 2);
+    }
+
+    @Test
+    void aBackupNamesTheNodeWhoseMessageIsStillInFlight() {
+        String to = hosts.account("b", 2);
+        long before = received(to);
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        hosts.machine.onCredit = released::join;
+        try {
+            done(ledger.submit(new Transfer(hosts.account("a", 0), to, 5), TIMEOUT));
+            hosts.await(() -> assertThat(released.getNumberOfDependents()).isPositive());
+
+            hosts.await(
+                    () ->
+                            assertThatThrownBy(
+                                            () ->
+                                                    done(
+                                                            hosts.partitions("r1")
+                                                                    .snapshotAll(
+                                                                            Duration.ofMillis(
+                                                                                    500))))
+                                    .hasMessageContaining(
+                                            "paused their messages in time: check r1"));
+        } finally {
+            released.complete(null);
+        }
+        hosts.await(() -> assertThat(received(to)).isEqualTo(before + 1));
     }
 
     @Test
