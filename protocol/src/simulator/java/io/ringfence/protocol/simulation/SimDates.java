@@ -31,7 +31,8 @@ final class SimDates implements SimFeature {
         // A wall clock that is stepped back could hide a suspend from the read lease.
         this.stepsBack = run.settings().leaseMillis() == 0;
         List<SimNode> voters =
-                new ArrayList<>(run.nodes().subList(0, run.world().roster().voters().size()));
+                new ArrayList<>(
+                        run.nodes().subList(0, run.world().rules().roster().voters().size()));
         int majority = voters.size() / 2 + 1;
         for (int i = 0; i < majority; i++) voters.remove(chance.nextInt(voters.size()));
         this.minority = voters;
@@ -86,7 +87,7 @@ final class SimDates implements SimFeature {
     private void setWrong() {
         if (minority.isEmpty()) return;
         SimNode n = minority.get(chance.nextInt(minority.size()));
-        long offMillis = n.host.wallMillis - run.world().realMillis();
+        long offMillis = n.host.wallMillis - run.world().hosts().realMillis();
         boolean corrects = stepsBack && offMillis != 0 && chance.nextBoolean();
         run.stepWallClock(n, corrects ? -offMillis : stepMillis());
         run.count(corrects ? "clocks corrected" : "clocks set wrong");

@@ -47,7 +47,7 @@ final class SimDisaster implements SimFeature {
 
     private void strike() {
         // The settings name the voters of the new group.
-        List<ReplicaId> founders = world.roster().voters();
+        List<ReplicaId> founders = world.rules().roster().voters();
         List<SimNode> sound = run.disks().sound();
         sound.removeIf(n -> !founders.contains(n.id));
         if (sound.isEmpty()) return;
@@ -60,7 +60,7 @@ final class SimDisaster implements SimFeature {
         for (SimNode n : nodes) if (n.joins && founders.contains(n.id)) run.found(n);
         if (chosen.host.full) run.free(chosen);
         run.recorded("found-anew", chosen);
-        world.makeRecoverySource(chosen);
+        world.lifecycle().makeRecoverySource(chosen);
         if (run.draws().has("outages", 30)) run.elapse(SimDates.longMillis(chance));
         nodes.forEach(run::start);
         if (chance.nextInt(3) == 0) interrupt();
@@ -88,6 +88,6 @@ final class SimDisaster implements SimFeature {
 
     private boolean isHalfFounded() {
         long founded = nodes.stream().filter(n -> n.state.founding().isPresent()).count();
-        return founded > 0 && founded < world.roster().voters().size();
+        return founded > 0 && founded < world.rules().roster().voters().size();
     }
 }

@@ -73,11 +73,11 @@ final class SimDisks {
                 voters++;
             }
         }
-        return voters >= world.roster().quorum();
+        return voters >= world.rules().roster().quorum();
     }
 
     private boolean hasJoiners() {
-        return nodes.size() > world.roster().voters().size();
+        return nodes.size() > world.rules().roster().voters().size();
     }
 
     /** With membership changes, a quorum must remain in every membership that may take effect. */
@@ -94,9 +94,9 @@ final class SimDisks {
             if (m.asked().isPresent()) return false;
             all.add(m.members());
         }
-        List<SimCluster.Packet> sent = new ArrayList<>(world.links().inFlight());
+        List<Packet> sent = new ArrayList<>(world.links().inFlight());
         sent.addAll(world.links().kept());
-        for (SimCluster.Packet p : sent) {
+        for (Packet p : sent) {
             if (!(p.message() instanceof Message.Append m)) continue;
             for (Entry entry : m.entries()) {
                 if (entry.content() instanceof Content.MembersChanged c) all.add(c.members());
@@ -182,6 +182,6 @@ final class SimDisks {
                             && s.log().lastId().compareTo(s.founding().get().origin()) >= 0;
             if (holds && isVoter(n)) holders++;
         }
-        return holders >= world.roster().quorum();
+        return holders >= world.rules().roster().quorum();
     }
 }

@@ -92,8 +92,8 @@ final class SimFaults {
     }
 
     /** Corrupts a byte in the snapshot chunk that is in flight at that position. */
-    void garble(List<SimCluster.Packet> network, int position) {
-        SimCluster.Packet p = network.get(position);
+    void garble(List<Packet> network, int position) {
+        Packet p = network.get(position);
         SnapshotChunkMessage.ChunkFetched m = (SnapshotChunkMessage.ChunkFetched) p.message();
         byte[] bytes = m.bytes().toByteArray();
         bytes[bytes.length - 1] ^= 1;
@@ -105,6 +105,6 @@ final class SimFaults {
                         m.snapshot(),
                         m.chunk(),
                         Payload.wrap(bytes));
-        network.set(position, new SimCluster.Packet(p.from(), p.to(), p.toLeader(), wrong));
+        network.set(position, new Packet(p.from(), p.to(), p.toLeader(), wrong));
     }
 }

@@ -8,7 +8,7 @@ final class SimHost {
     /** The monotonic clock. Like the wall clock, it runs on while the process is down or paused. */
     long nowMillis;
 
-    long wallMillis = SimCluster.START_MILLIS;
+    long wallMillis = SimHosts.START_MILLIS;
 
     /** How much faster than real time the monotonic clock runs. */
     int driftPerMille;

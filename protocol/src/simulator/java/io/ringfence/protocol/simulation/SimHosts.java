@@ -8,9 +8,12 @@ import java.util.TreeMap;
 
 /** What all groups of a simulation run share: the nodes, the real time, and the cut links. */
 final class SimHosts {
+    /** The real time at the start, at which all wall clocks are right. */
+    static final long START_MILLIS = 1_000_000;
+
     private final SortedMap<ReplicaId, SimHost> hosts = new TreeMap<>();
     private final Set<SimLinks.Link> cuts = new HashSet<>();
-    private long realMillis = SimCluster.START_MILLIS;
+    private long realMillis = START_MILLIS;
 
     SimHost host(ReplicaId id) {
         return hosts.computeIfAbsent(id, any -> new SimHost());
@@ -21,10 +24,17 @@ final class SimHosts {
         return cuts;
     }
 
+    /** The one real time, on the scale of the wall clocks. */
     long realMillis() {
         return realMillis;
     }
 
+    /** False in a script that moves each node's clocks by its ticks alone. */
+    boolean hasRealTime() {
+        return realMillis > START_MILLIS;
+    }
+
+    /** Real time passes, and with it the clocks of all nodes. */
     void elapse(long millis) {
         for (SimHost host : hosts.values()) host.advanceClocks(realMillis, realMillis + millis);
         realMillis += millis;

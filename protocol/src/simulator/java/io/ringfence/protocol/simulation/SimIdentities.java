@@ -16,7 +16,7 @@ final class SimIdentities implements SimFeature {
     private long recoveries;
 
     SimIdentities(Simulation run) {
-        this.identities = new ReplicaIdentities(run.world().safety());
+        this.identities = new ReplicaIdentities(run.world().rules().safety());
         this.nodes = run.nodes();
         this.ledger = run.world().ledger();
     }

@@ -34,7 +34,7 @@ final class SimLateCopies implements SimFeature {
     public void onFaultyStep() {
         if (world.links().kept().isEmpty() || chance.nextInt(15) != 0) return;
         int position = chance.nextInt(world.links().kept().size());
-        SimCluster.Packet old = world.links().kept().get(position);
+        Packet old = world.links().kept().get(position);
         SimNode to = world.node(old.to());
         if (!run.runs(to) || to.host.hangs) return;
         run.recorded("recall #" + position);

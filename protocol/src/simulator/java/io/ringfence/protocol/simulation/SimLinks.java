@@ -5,7 +5,6 @@ import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
-import io.ringfence.protocol.simulation.SimCluster.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

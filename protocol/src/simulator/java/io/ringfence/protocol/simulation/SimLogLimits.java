@@ -104,7 +104,7 @@ final class SimLogLimits implements SimFeature {
     private void rebuild(SimNode n) {
         run.crash(n);
         run.recorded("wipe", n);
-        run.world().wipe(n);
+        run.world().lifecycle().wipe(n);
         run.start(n);
         run.require(
                 "a wiped voter is readmitted while snapshots are slow",

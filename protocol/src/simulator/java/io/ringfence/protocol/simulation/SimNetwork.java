@@ -40,9 +40,9 @@ final class SimNetwork {
     private final SimTurns turns;
     private final SimCluster world;
     private final SplittableRandom chance;
-    private final List<SimCluster.Packet> sent = new ArrayList<>();
+    private final List<Packet> sent = new ArrayList<>();
     private final Map<Link, Long> arrivals = new HashMap<>();
-    private final Map<SimNode, List<SimCluster.Packet>> held = new HashMap<>();
+    private final Map<SimNode, List<Packet>> held = new HashMap<>();
     private final Map<SimNode, SimSlowness> slowness = new HashMap<>();
     private final Map<SimNode, Long> writingUntil = new HashMap<>();
     private Weather weather = Weather.FINE;
@@ -105,7 +105,7 @@ final class SimNetwork {
         sent.clear();
     }
 
-    private void post(SimCluster.Packet p) {
+    private void post(Packet p) {
         Link link = new Link(world.node(p.from()), world.node(p.to()), p.toLeader());
         long now = turns.time().millis();
         long arrival = now + (link.from() == link.to() ? localMillis(p) : latencyMillis());
@@ -119,7 +119,7 @@ final class SimNetwork {
     }
 
     /** A replica reads its log from memory. */
-    private long localMillis(SimCluster.Packet p) {
+    private long localMillis(Packet p) {
         boolean reads =
                 p.message() instanceof Message.FetchLog
                         || p.message() instanceof Response.LogFetched;
@@ -144,13 +144,13 @@ final class SimNetwork {
 
     /** Negative if a fault has removed the message. */
     @SuppressWarnings("ReferenceEquality") // compares identity on purpose
-    private int position(SimCluster.Packet p) {
-        List<SimCluster.Packet> network = world.links().inFlight();
+    private int position(Packet p) {
+        List<Packet> network = world.links().inFlight();
         for (int i = 0; i < network.size(); i++) if (network.get(i) == p) return i;
         return -1;
     }
 
-    private void arrive(SimCluster.Packet p) {
+    private void arrive(Packet p) {
         int position = position(p);
         if (position < 0) return;
         SimNode to = world.node(p.to());
@@ -176,7 +176,7 @@ final class SimNetwork {
     }
 
     private void handle(SimNode to, int position) {
-        SimCluster.Packet p = world.links().inFlight().get(position);
+        Packet p = world.links().inFlight().get(position);
         boolean lost = !p.from().equals(p.to()) && happens(weather.lostPercent());
         if (lost || (p.toLeader() && turns.process(to).givesWay(p.message()))) {
             turns.lose(position);
@@ -194,14 +194,14 @@ final class SimNetwork {
     }
 
     private void hold(SimNode to, int position) {
-        List<SimCluster.Packet> waiting = held.computeIfAbsent(to, n -> new ArrayList<>());
+        List<Packet> waiting = held.computeIfAbsent(to, n -> new ArrayList<>());
         if (waiting.size() < HELD_MAX) waiting.add(world.links().inFlight().get(position));
         else turns.lose(position);
     }
 
     /** The messages that waited for the node arrive again. */
     void release(SimNode n) {
-        List<SimCluster.Packet> waiting = held.remove(n);
+        List<Packet> waiting = held.remove(n);
         if (waiting != null) waiting.forEach(p -> turns.in(0, () -> arrive(p)));
     }
 }

@@ -35,17 +35,17 @@ abstract class SimOperations {
 
     void start(SimNode n) {
         recorded("recover", n);
-        world().start(n);
+        world().lifecycle().start(n);
     }
 
     void crash(SimNode n) {
         recorded("crash", n);
-        world().crash(n);
+        world().lifecycle().crash(n);
     }
 
     final void failJournal(SimNode n) {
         recorded("stumble", n);
-        world().failJournal(n);
+        world().lifecycle().failJournal(n);
     }
 
     final void hang(SimNode n) {
@@ -96,30 +96,30 @@ abstract class SimOperations {
 
     final void lead(SimNode n) {
         recorded("lead", n);
-        world().lead(n);
+        world().leaders().start(n);
     }
 
     final void stopLeader(SimNode n) {
         recorded("unlead", n);
-        world().stopLeader(n);
+        world().leaders().stop(n);
     }
 
     /** Only the node {@code at} learns that {@code n} was removed from the cluster. */
     final void lost(SimNode n, SimNode at) {
         recorded("lost", n, at);
-        world().lost(n, at);
+        world().lifecycle().lost(n, at);
     }
 
     /** Notifies the node's leader of the replicas in the cluster. */
     final void present(SimNode n, Set<ReplicaId> replicas) {
         recorded("present", n, replicas.stream().map(ReplicaId::name).collect(joining(",")));
-        world().atLeader(n, new MembershipMessage.ReplicasPresent(new TreeSet<>(replicas)));
+        world().leaders().tell(n, new MembershipMessage.ReplicasPresent(new TreeSet<>(replicas)));
     }
 
     /** Notifies the node's leader that {@code by} has stepped down in its favour. */
     final void resign(SimNode n, LeaderId by) {
         recorded("resigned", n, by.replica(), by.name());
-        world().atLeader(n, new MembershipMessage.LeaderResigned(by));
+        world().leaders().tell(n, new MembershipMessage.LeaderResigned(by));
     }
 
     final void arm(SimNode n, SimNode.Crash crash) {
@@ -146,13 +146,13 @@ abstract class SimOperations {
 
     final void work(SimNode n) {
         recorded("work", n, 1);
-        world().work(n);
+        world().snapshots().work(n);
     }
 
     /** Real time passes, while no scheduled event runs. To run them, use {@link SimTime#pass}. */
     final void elapse(long millis) {
         if (recorder != null) recorded("elapse", millis);
-        world().elapse(millis);
+        world().hosts().elapse(millis);
     }
 
     final void tickNow(SimNode n, long chance) {
@@ -173,7 +173,7 @@ abstract class SimOperations {
     /** The monotonic clock misses the next milliseconds. Pause the process for as long. */
     final void stopMonotonicClock(SimNode n, long millis) {
         recorded("suspend", n, millis);
-        n.host.suspendedUntilMillis = world().realMillis() + millis;
+        n.host.suspendedUntilMillis = world().hosts().realMillis() + millis;
     }
 
     final void cut(SimNode from, SimNode to) {
@@ -193,12 +193,12 @@ abstract class SimOperations {
 
     final void propose(SimNode n) {
         recorded("propose", n);
-        world().propose(n);
+        world().calls().propose(n);
     }
 
     final void proposeInSession(SimNode n) {
         recorded("propose-in-session", n);
-        world().proposeInSession(n);
+        world().calls().proposeInSession(n);
     }
 
     final void write(SimNode n, boolean inSession) {
@@ -208,27 +208,27 @@ abstract class SimOperations {
 
     final void mark(SimNode n) {
         recorded("mark", n);
-        world().mark(n);
+        world().calls().mark(n);
     }
 
     final void activate(SimNode n) {
         recorded("activate", n);
-        world().activate(n);
+        world().calls().activate(n);
     }
 
     final void read(SimNode n) {
         recorded("read", n);
-        world().read(n);
+        world().calls().read(n);
     }
 
     final void promote(SimNode n) {
         recorded("promote", n);
-        world().promote(n);
+        world().calls().promote(n);
     }
 
     final void change(SimNode n, MemberChange change) {
         recorded("change", n, Describe.change(change).replace(",", " "));
-        world().change(n, change);
+        world().calls().change(n, change);
     }
 
     final void readByLease(SimNode n) {
@@ -240,18 +240,18 @@ abstract class SimOperations {
     static void readByLease(SimCluster world, SimNode n, long sinceMillis, long wallJumpMillis) {
         long now = n.host.nowMillis + sinceMillis;
         long wall = n.host.wallMillis + sinceMillis + wallJumpMillis;
-        world.atLeader(n, new Local.LeaseRead(world.ledger().onInvoked(), now, wall));
+        world.leaders().tell(n, new Local.LeaseRead(world.ledger().onInvoked(), now, wall));
     }
 
     /** Makes the leader hold its requests, or release them. */
     final void hold(SimNode n, boolean holds) {
         recorded(holds ? "hold-requests" : "release-requests", n);
-        world().atLeader(n, holds ? new Local.Hold() : new Local.Release());
+        world().leaders().tell(n, holds ? new Local.Hold() : new Local.Release());
     }
 
     final void endLease(SimNode n) {
         recorded("end-lease", n);
-        world().atLeader(n, new Local.EndLease());
+        world().leaders().tell(n, new Local.EndLease());
     }
 
     /** From its next start, the node is one of the initial voters. */
@@ -268,7 +268,7 @@ abstract class SimOperations {
 
     void erase(SimNode n) {
         recorded("wipe", n);
-        world().wipe(n);
+        world().lifecycle().wipe(n);
     }
 
     final void restoreOldDisk(SimNode n) {

@@ -73,7 +73,7 @@ final class SimProcess {
                         Optional.of(
                                 new ManagerView.Replica(
                                         node.state, node.volatileState, candidates)),
-                        node.state.voters(turns.world().roster(node)),
+                        node.state.voters(turns.world().rules().roster(node)),
                         peers,
                         peers,
                         member);

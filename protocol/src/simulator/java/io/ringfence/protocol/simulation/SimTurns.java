@@ -79,7 +79,7 @@ class SimTurns extends SimOperations implements SimPlacement {
         this.times =
                 new Candidacy.Times(
                         silence, TURN_MILLIS, election, settings.leader().backoffMillis());
-        world.place(this);
+        world.leaders().place(this);
         groups.add(this);
     }
 
@@ -227,7 +227,7 @@ class SimTurns extends SimOperations implements SimPlacement {
             return;
         }
         crash(n);
-        if (n.host.suspendedUntilMillis > world.realMillis()) stopMonotonicClock(n, 0);
+        if (n.host.suspendedUntilMillis > world.hosts().realMillis()) stopMonotonicClock(n, 0);
         startReplica(n);
         at(n, 50L + chance.nextInt(100), () -> meet(n));
         started.accept(n);
@@ -347,7 +347,7 @@ class SimTurns extends SimOperations implements SimPlacement {
     final void resume(SimNode n) {
         if (!isPaused(n)) return;
         n.host.pausedUntilMillis = 0;
-        long suspended = n.host.suspendedUntilMillis - world.realMillis();
+        long suspended = n.host.suspendedUntilMillis - world.hosts().realMillis();
         if (suspended > 0) pause(n, suspended);
         else onNode(n, SimTurns::catchUp);
     }

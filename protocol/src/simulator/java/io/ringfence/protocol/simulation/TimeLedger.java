@@ -90,7 +90,7 @@ final class TimeLedger {
 
     /** Called whenever a node reads its clocks. */
     void onRead(SimNode n) {
-        everAheadMillis.merge(n.id, n.host.wallMillis - world.realMillis(), Math::max);
+        everAheadMillis.merge(n.id, n.host.wallMillis - world.hosts().realMillis(), Math::max);
         for (SimNode each : world.nodes().values()) {
             driftPerMille = Math.max(driftPerMille, each.host.driftPerMille + 1L);
             if (each.host.driftPerMille != 0 || each.host.suspendedUntilMillis > 0) {
@@ -110,12 +110,12 @@ final class TimeLedger {
                 heard.computeIfAbsent(n, any -> new HashMap<>())
                         .put(
                                 a.from().replica(),
-                                new Heard(a.leader(), wallMillis, world.realMillis()));
+                                new Heard(a.leader(), wallMillis, world.hosts().realMillis()));
             }
         }
         Replication older = before.replication().orElse(null);
         if (older == null || older.deferred().all().isEmpty()) {
-            deferredSinceMillis.put(n, world.realMillis());
+            deferredSinceMillis.put(n, world.hosts().realMillis());
         }
         Index first = older == null ? r.fence() : older.log().lastId().index().next();
         if (first.isAfter(r.log().lastId().index())) return;
@@ -133,7 +133,7 @@ final class TimeLedger {
         Log log = n.leader.replication().orElseThrow().log();
         Index previous = Index.of(entry.index().value() - 1);
         Link last = links.get(log.idAt(previous).orElseThrow());
-        long real = world.realMillis();
+        long real = world.hosts().realMillis();
         long since = deferredSinceMillis.get(n);
         long steady = entry.stampMillis() - log.stepsMillis(entry.index());
         long gained = last == null ? Long.MIN_VALUE : gainedMicros(last, steady);
@@ -164,7 +164,7 @@ final class TimeLedger {
 
     private long gainedMicros(Link last, long steadyMillis) {
         long advance = steadyMillis - last.stamped().steadyMillis();
-        long elapsed = world.realMillis() - last.stamped().realMillis();
+        long elapsed = world.hosts().realMillis() - last.stamped().realMillis();
         return last.gainedMicros() + advance * 1_000 - elapsed * (1_000 + driftPerMille);
     }
 
@@ -177,7 +177,7 @@ final class TimeLedger {
     }
 
     private boolean hasRightMajority(SimNode n) {
-        long earliest = world.realMillis() - PROMPT_MILLIS;
+        long earliest = world.hosts().realMillis() - PROMPT_MILLIS;
         Set<ReplicaId> right = new TreeSet<>();
         heard.getOrDefault(n, Map.of())
                 .forEach(
@@ -193,7 +193,7 @@ final class TimeLedger {
     }
 
     private void checkDate(Stamped e) {
-        long drift = (e.realMillis() - SimCluster.START_MILLIS) * driftPerMille / 1_000;
+        long drift = (e.realMillis() - SimHosts.START_MILLIS) * driftPerMille / 1_000;
         long latest =
                 e.realMillis() + majorityAheadMillis + drift + ROUNDING_MILLIS + correctionMillis;
         Ledger.check(

@@ -119,11 +119,15 @@ final class Script {
             case "quiet" -> quiet = true;
             case "loud" -> quiet = false;
             case "given" -> nodes(w[1]).forEach(n -> ScriptGiven.write(world, n, w));
-            case "recover" -> nodes(w[1]).forEach(world::start);
-            case "crash" -> nodes(w[1]).forEach(world::crash);
-            case "restart" -> world.restart(node(w[1]), " (restarted)");
-            case "stumble" -> nodes(w[1]).forEach(world::failJournal);
-            case "poison" -> world.localReplicaFails(node(w[1]), new Failure.Permanent("broken"));
+            case "recover" -> nodes(w[1]).forEach(world.lifecycle()::start);
+            case "crash" -> nodes(w[1]).forEach(world.lifecycle()::crash);
+            case "restart" -> world.lifecycle().restart(node(w[1]), " (restarted)");
+            case "stumble" -> nodes(w[1]).forEach(world.lifecycle()::failJournal);
+            case "poison" ->
+                    world.leaders()
+                            .tell(
+                                    node(w[1]),
+                                    new Local.LocalReplicaFailed(new Failure.Permanent("broken")));
             case "fill" -> nodes(w[1]).forEach(n -> n.host.full = true);
             case "heap", "disk" ->
                     node(w[1])
@@ -150,7 +154,7 @@ final class Script {
             case "deploy" ->
                     node(w[1]).release =
                             new SimRelease(Integer.parseInt(w[2]), Boolean.parseBoolean(w[3]));
-            case "activate" -> world.activate(node(w[1]));
+            case "activate" -> world.calls().activate(node(w[1]));
             case "misapply" -> world.faults().misapply(node(w[1]));
             case "flip" ->
                     world.faults()
@@ -164,38 +168,38 @@ final class Script {
             case "work" -> work(w);
             case "flow" -> flow();
             case "store" -> print(w[1] + " stores" + node(w[1]).store.describe());
-            case "found-anew" -> world.makeRecoverySource(node(w[1]));
+            case "found-anew" -> world.lifecycle().makeRecoverySource(node(w[1]));
             case "lost" -> lost(w);
-            case "present" -> world.atLeader(node(w[1]), ScriptGiven.present(w[2]));
-            case "resigned" -> world.atLeader(node(w[1]), ScriptGiven.resigned(w));
-            case "wipe" -> world.wipe(node(w[1]));
+            case "present" -> world.leaders().tell(node(w[1]), ScriptGiven.present(w[2]));
+            case "resigned" -> world.leaders().tell(node(w[1]), ScriptGiven.resigned(w));
+            case "wipe" -> world.lifecycle().wipe(node(w[1]));
             case "successors" -> successors.name(Arrays.stream(w).skip(1).map(this::node).toList());
             case "lead" -> lead(w);
             case "name" -> aliases.put(node(w[2]).leader.id().name(), w[1]);
-            case "unlead" -> world.stopLeader(node(w[1]));
+            case "unlead" -> world.leaders().stop(node(w[1]));
             case "tick" -> tick(w);
             case "cut" -> cut(w[1]);
             case "heal" -> heal(w);
-            case "elapse" -> world.elapse(Long.parseLong(w[1]));
+            case "elapse" -> world.hosts().elapse(Long.parseLong(w[1]));
             case "drift" -> node(w[1]).host.driftPerMille = Integer.parseInt(w[2]);
             case "step-clock" ->
                     nodes(w[1]).forEach(n -> n.host.stepWallClock(Long.parseLong(w[2])));
             case "suspend" ->
                     node(w[1]).host.suspendedUntilMillis =
-                            world.realMillis() + Long.parseLong(w[2]);
+                            world.hosts().realMillis() + Long.parseLong(w[2]);
             case "propose" -> propose(w);
-            case "propose-in-session" -> world.proposeInSession(node(w[1]));
-            case "mark" -> world.mark(node(w[1]));
-            case "promote" -> world.promote(node(w[1]));
-            case "change" -> world.change(node(w[1]), ScriptGiven.change(w));
+            case "propose-in-session" -> world.calls().proposeInSession(node(w[1]));
+            case "mark" -> world.calls().mark(node(w[1]));
+            case "promote" -> world.calls().promote(node(w[1]));
+            case "change" -> world.calls().change(node(w[1]), ScriptGiven.change(w));
             case "members" -> print(ScriptGiven.members(node(w[1])));
             case "joins" -> nodes(w[1]).forEach(n -> n.joins = true);
             case "founds" -> nodes(w[1]).forEach(n -> n.joins = false);
-            case "read" -> world.read(node(w[1]));
+            case "read" -> world.calls().read(node(w[1]));
             case "read-by-lease" -> readByLease(w);
-            case "hold-requests" -> world.atLeader(node(w[1]), new Local.Hold());
-            case "release-requests" -> world.atLeader(node(w[1]), new Local.Release());
-            case "end-lease" -> world.atLeader(node(w[1]), new Local.EndLease());
+            case "hold-requests" -> world.leaders().tell(node(w[1]), new Local.Hold());
+            case "release-requests" -> world.leaders().tell(node(w[1]), new Local.Release());
+            case "end-lease" -> world.leaders().tell(node(w[1]), new Local.EndLease());
             case "say" -> ScriptGiven.say(world, w);
             case "settle" -> settle();
             case "mend" -> mend(node(w[1]));
@@ -216,9 +220,9 @@ final class Script {
         SimSettings settings = SimSettings.parse(words, count + 1);
         world = new SimCluster(rules, Integer.parseInt(w[count]), settings);
         successors = new ScriptSuccessors(world);
-        world.place(successors);
-        if (!stopped) for (SimNode n : world.nodes().values()) world.start(n);
-        world.trace(this::print);
+        world.leaders().place(successors);
+        if (!stopped) for (SimNode n : world.nodes().values()) world.lifecycle().start(n);
+        world.trace().sendTo(this::print);
     }
 
     private SimNode node(String name) {
@@ -231,14 +235,14 @@ final class Script {
 
     /** {@code lost r1 [r2]}: all nodes, or only r2, learn that r1 was removed. */
     private void lost(String[] w) {
-        if (w.length > 2) world.lost(node(w[1]), node(w[2]));
-        else world.lost(node(w[1]));
+        if (w.length > 2) world.lifecycle().lost(node(w[1]), node(w[2]));
+        else world.lifecycle().lost(node(w[1]));
     }
 
     /** {@code lead r1 [roster=h:r1,r2]}: the leader's roster may differ from the replicas'. */
     private void lead(String[] w) {
         SimNode n = node(w[1]);
-        world.lead(n);
+        world.leaders().start(n);
         if (w.length == 2) return;
         LeaderState.Seat seat = n.leader.seat();
         n.leader = LeaderState.blank(ScriptGiven.roster(world, w), n.id, seat.settings());
@@ -293,8 +297,8 @@ final class Script {
     }
 
     private void propose(String[] w) {
-        if (w.length == 2) world.propose(node(w[1]));
-        else world.propose(node(w[1]), List.of(w).subList(2, w.length));
+        if (w.length == 2) world.calls().propose(node(w[1]));
+        else world.calls().propose(node(w[1]), List.of(w).subList(2, w.length));
     }
 
     private void network(String[] w) {
@@ -351,7 +355,7 @@ final class Script {
         if (position >= 0) world.deliver(world.links().take(position));
     }
 
-    private static String packet(SimCluster.Packet p) {
+    private static String packet(Packet p) {
         String to = p.toLeader() ? "the leader at " + p.to() : p.to().name();
         return p.from() + " to " + to + ": " + MessageLines.message(p.message());
     }
@@ -361,13 +365,13 @@ final class Script {
         int steps = w.length > 2 ? Integer.parseInt(w[2]) : Integer.MAX_VALUE;
         for (SimNode n : nodes(w[1])) {
             int left = steps;
-            while (left > 0 && world.work(n)) left--;
+            while (left > 0 && world.snapshots().work(n)) left--;
         }
     }
 
     private boolean workAll() {
         boolean worked = false;
-        for (SimNode n : world.nodes().values()) while (world.work(n)) worked = true;
+        for (SimNode n : world.nodes().values()) while (world.snapshots().work(n)) worked = true;
         return worked;
     }
 
@@ -402,16 +406,16 @@ final class Script {
         world.links().heal();
         for (SimNode n : world.nodes().values()) {
             n.crash = SimNode.Crash.NONE;
-            if (!n.up) world.start(n);
-            if (n.leading) world.stopLeader(n);
+            if (!n.up) world.lifecycle().start(n);
+            if (n.leading) world.leaders().stop(n);
         }
         successors.name(world.nodes().values().stream().filter(n -> n != localReplica).toList());
-        world.lead(localReplica);
+        world.leaders().start(localReplica);
         settle();
         boolean served = false;
         for (SimNode n : world.nodes().values()) {
             if (!n.leading || n.leader.phase() != LeaderPhase.SERVING) continue;
-            world.propose(n, List.of("mended"));
+            world.calls().propose(n, List.of("mended"));
             served = true;
         }
         settle();
@@ -454,7 +458,8 @@ final class Script {
         for (SimNode n : world.nodes().values()) {
             if (!n.up || !n.leading || !LeaderRules.needsFlush(n.leader)) continue;
             LeaderState.Clock now = n.leader.clock();
-            world.atLeader(n, new Local.Tick(now.nowMillis(), now.wallMillis(), now.chance()));
+            world.leaders()
+                    .tell(n, new Local.Tick(now.nowMillis(), now.wallMillis(), now.chance()));
             said = true;
         }
         return said;

@@ -58,7 +58,7 @@ final class ScriptGiven {
     /** {@code roster=g:r1,r2,r3}: a node's configuration of the group. */
     static Roster roster(SimCluster world, String[] w) {
         Optional<String> text = value(w, "roster");
-        if (text.isEmpty()) return world.roster();
+        if (text.isEmpty()) return world.rules().roster();
         String[] halves = text.get().split(":");
         return Roster.of(halves[0], halves[1].split(","));
     }
@@ -68,7 +68,7 @@ final class ScriptGiven {
      */
     private static Founding founding(SimCluster world, String[] w) {
         SortedMap<ReplicaId, Incarnation> voters = new TreeMap<>();
-        for (ReplicaId id : world.roster().voters()) {
+        for (ReplicaId id : world.rules().roster().voters()) {
             voters.put(id, Incarnation.first(id + "i1"));
         }
         return new Founding(
@@ -95,8 +95,8 @@ final class ScriptGiven {
             Index commit = Index.of(number(w, "commit", 0));
             n.journal.add(new Event.EntriesAppended(EntryId.ZERO, entries, commit));
         }
-        if (n.up) world.crash(n);
-        world.start(n);
+        if (n.up) world.lifecycle().crash(n);
+        world.lifecycle().start(n);
     }
 
     /**

@@ -23,19 +23,19 @@ final class ScriptShelf {
                     "LogFetched",
                     "FetchMismatch");
 
-    private final Map<String, List<SimCluster.Packet>> held = new TreeMap<>();
+    private final Map<String, List<Packet>> held = new TreeMap<>();
 
     /**
      * The position of the first packet that matches the arguments {@code [from X] [to Y] [kind K]
      * [among X,Y]}; -1 if none does.
      */
     static int first(SimCluster world, String[] w) {
-        List<SimCluster.Packet> all = world.links().inFlight();
+        List<Packet> all = world.links().inFlight();
         for (int i = 0; i < all.size(); i++) if (fits(all.get(i), w)) return i;
         return -1;
     }
 
-    private static boolean fits(SimCluster.Packet p, String[] w) {
+    private static boolean fits(Packet p, String[] w) {
         boolean fits = true;
         for (int k = 1; k + 1 < w.length; k += 2) {
             List<String> wanted = List.of(w[k + 1].split(","));
@@ -61,7 +61,7 @@ final class ScriptShelf {
     /** {@code hold NAME …}: takes the matching packets off the network, to arrive late or never. */
     void hold(SimCluster world, String[] w) {
         String[] filter = Arrays.copyOfRange(w, 1, w.length);
-        List<SimCluster.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
+        List<Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
         for (int i = first(world, filter); i >= 0; i = first(world, filter)) {
             taken.add(world.links().take(i));
         }
@@ -70,13 +70,13 @@ final class ScriptShelf {
     /** {@code copy NAME …}: keeps a copy of the matching packets, to arrive twice. */
     void copy(SimCluster world, String[] w) {
         String[] filter = Arrays.copyOfRange(w, 1, w.length);
-        List<SimCluster.Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
-        for (SimCluster.Packet p : world.links().inFlight()) if (fits(p, filter)) taken.add(p);
+        List<Packet> taken = held.computeIfAbsent(w[1], name -> new ArrayList<>());
+        for (Packet p : world.links().inFlight()) if (fits(p, filter)) taken.add(p);
     }
 
     /** {@code release NAME}: delivers the packets that were kept under that name. */
     void release(SimCluster world, String[] w) {
-        List<SimCluster.Packet> taken = held.remove(w[1]);
+        List<Packet> taken = held.remove(w[1]);
         if (taken != null) taken.forEach(world::deliver);
     }
 }

@@ -23,7 +23,7 @@ final class ScriptSuccessors implements SimPlacement {
         SimNode successor = next.poll();
         if (successor == null) return;
         n.leading = false;
-        if (!successor.leading) world.lead(successor);
+        if (!successor.leading) world.leaders().start(successor);
     }
 
     @Override

@@ -172,7 +172,7 @@ final class SimHosting {
         replica.placed = placed(row);
         if (!replica.joins) {
             founders.put(p, Roster.of("g", row.nodes().toArray(String[]::new)));
-            group.world().configure(founders.get(p));
+            group.world().rules().configure(founders.get(p));
         }
         group.startReplica(replica);
         SimCourier.start(cluster, p, node);

@@ -92,7 +92,7 @@ final class SimRecovery {
         if (group == table) {
             write(n, RecoveryRules.continueTable("g", n.state, choice, nonce(n), 0));
         } else {
-            group.world().makeRecoverySource(n);
+            group.world().lifecycle().makeRecoverySource(n);
         }
     }
 
@@ -101,6 +101,6 @@ final class SimRecovery {
     }
 
     private void write(SimNode n, List<Event> events) {
-        events.forEach(event -> table.world().write(n, event));
+        events.forEach(event -> table.world().replicas().write(n, event));
     }
 }

@@ -63,7 +63,7 @@ final class SimRequests {
             long number = group.world().ledger().onInvoked();
             group.world().clients().await(number, result -> respond(n, result));
             Message message = request.apply(number);
-            group.world().atLeader(n, message);
+            group.world().leaders().tell(n, message);
             if (cluster.rules == PartitionMutant.UNCOMMITTED_RESPONSE && group != cluster.table) {
                 respondEarly(n, number);
             }

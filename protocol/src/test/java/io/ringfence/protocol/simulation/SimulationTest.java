@@ -268,7 +268,7 @@ class SimulationTest {
         }
         int tail = Math.max(0, steps.size() - SCRIPT_TAIL);
         StringBuilder text = new StringBuilder("# Seed " + seed + ", as the simulator ran it\n");
-        text.append(create).append(simulation.world().roster().voters().size());
+        text.append(create).append(simulation.world().rules().roster().voters().size());
         text.append(simulation.settings()).append(" stopped\nquiet\n");
         for (String command : steps.subList(0, tail)) text.append(command).append('\n');
         text.append("----\n\n");
@@ -283,7 +283,7 @@ class SimulationTest {
     private static List<String> trace(long seed) {
         List<String> lines = new ArrayList<>();
         Simulation simulation = new Simulation(SafetyRules.ALL, seed);
-        simulation.world().trace(lines::add);
+        simulation.world().trace().sendTo(lines::add);
         simulation.run();
         return lines;
     }

@@ -2,52 +2,41 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.Fingerprint;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
-import io.ringfence.protocol.message.Message;
-import io.ringfence.protocol.message.MessageLines;
-import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
 import io.ringfence.protocol.replica.Action;
+import io.ringfence.protocol.replica.ReplicaRules;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** What a simulated process does with snapshots: takes, stores, reads, checks and restores them. */
-final class SimShell {
+/**
+ * Takes, restores and transfers the snapshots of simulated replicas. The chunks, and the background
+ * jobs that read and write them, are in each node's {@link SimStore}.
+ */
+final class SimSnapshots {
+    private final SimCluster world;
+    private final SimLinks links;
     private final Ledger ledger;
-    private final boolean sized;
-    private final BiConsumer<SimNode, Message> rules;
-    private final Consumer<SimCluster.Packet> network;
-    private final Consumer<SimNode> crash;
 
-    /**
-     * @param sized whether snapshots claim sizes that grow and shrink along the log
-     * @param rules receives the process's messages to its replica
-     * @param crash crashes the process
-     */
-    SimShell(
-            Ledger ledger,
-            boolean sized,
-            BiConsumer<SimNode, Message> rules,
-            Consumer<SimCluster.Packet> network,
-            Consumer<SimNode> crash) {
-        this.ledger = ledger;
-        this.sized = sized;
-        this.rules = rules;
-        this.network = network;
-        this.crash = crash;
+    SimSnapshots(SimCluster world) {
+        this.world = world;
+        this.links = world.links();
+        this.ledger = world.ledger();
     }
 
-    /** Describes a message and its sender. */
-    static String line(Message m) {
-        String line = MessageLines.message(m);
-        if (m instanceof Message.FromLeader f) return line + " from " + f.leader();
-        if (m instanceof Response a) return line + " from " + a.from().replica();
-        return m instanceof Message.Probe p ? line + " from " + p.asker() : line;
+    /** As in {@code LogKeeper}, a log that nears its limit asks the rules for room. */
+    void relieve(SimNode n) {
+        if (!n.taker.isIdle()) return;
+        if (n.lost || n.state.log().sizeBytes() <= n.logLimit.highBytes()) return;
+        if (n.store.jobs.stream().anyMatch(SimStore.Write.class::isInstance)) return;
+        ReplicaRules rules = world.rules().of(n);
+        world.replicas()
+                .perform(n, rules.relieve(n.state, n.volatileState, Index.of(n.applied), false));
     }
 
     /** Carries out a snapshot action, or queues it as a background job. */
@@ -63,6 +52,7 @@ final class SimShell {
         } else if (action instanceof Action.TakeSnapshot a) {
             ledger.snapshots().onPosition(n, a.at());
             // The state is immutable, so entries applied meanwhile do not affect it.
+            boolean sized = world.settings().tuned();
             long bytes = sized ? 100L << (a.at().index().value() / 16 % 5) : SimStore.BYTES;
             Snapshot taken = SimStore.describe(a.at(), n.digest, n.chain, bytes);
             ledger.divergence().onTaken(n, taken);
@@ -76,7 +66,7 @@ final class SimShell {
         } else if (action instanceof Action.FindChunks a) {
             n.store.jobs.add(new SimStore.Find(a.snapshot().id()));
         } else if (action instanceof Action.SendChunkMessage a) {
-            network.accept(new SimCluster.Packet(n.id, a.to(), false, a.message()));
+            links.send(new Packet(n.id, a.to(), false, a.message()));
         } else if (action instanceof Action.SendChunk a) {
             n.store.jobs.add(new SimStore.Read(a.request()));
         } else if (action instanceof Action.StoreChunk a) {
@@ -110,29 +100,28 @@ final class SimShell {
 
     /** Runs one step of the next background job; returns false if there is none. */
     boolean work(SimNode n) {
-        SimStore.Job job = n.store.jobs.poll();
+        SimStore.Job job = n.up ? n.store.jobs.poll() : null;
         if (job == null) return false;
         if (job instanceof SimStore.Write j) {
             write(n, j);
         } else if (job instanceof SimStore.Put j) {
             if (put(n, j)) {
-                rules.accept(n, new Local.ChunkStored(j.snapshot(), j.chunk()));
+                world.replicas().tell(n, new Local.ChunkStored(j.snapshot(), j.chunk()));
             }
         } else if (job instanceof SimStore.Find j) {
             int stored = n.store.stored(j.snapshot());
-            rules.accept(n, new Local.ChunksFound(j.snapshot(), stored));
+            world.replicas().tell(n, new Local.ChunksFound(j.snapshot(), stored));
         } else if (job instanceof SimStore.Check j) {
             Optional<String> flaw = n.store.flaw(j.snapshot());
-            rules.accept(n, new Local.SnapshotChecked(j.snapshot().id(), flaw));
+            world.replicas().tell(n, new Local.SnapshotChecked(j.snapshot().id(), flaw));
         } else if (job instanceof SimStore.Read j) {
-            network.accept(
-                    new SimCluster.Packet(n.id, j.asked().from(), false, read(n, j.asked())));
+            links.send(new Packet(n.id, j.asked().from(), false, read(n, j.asked())));
         } else if (job instanceof SimStore.Drop j) {
             n.store.drop(j.upTo(), j.except());
         } else if (job instanceof SimStore.Remove j) {
             n.store.remove(j.snapshot());
         } else if (job instanceof SimStore.Notify j) {
-            rules.accept(n, j.message());
+            world.replicas().tell(n, j.message());
         }
         return true;
     }
@@ -141,7 +130,7 @@ final class SimShell {
         n.logLimit = new LogLimit(n.logLimit.bytes(), n.snapshotsFail);
         if (n.snapshotsFail) return;
         if (job.next() == job.chunks().size()) {
-            rules.accept(n, new Local.SnapshotWritten(job.snapshot()));
+            world.replicas().tell(n, new Local.SnapshotWritten(job.snapshot()));
             return;
         }
         SnapshotId id = job.snapshot().id();
@@ -162,7 +151,7 @@ final class SimShell {
         } else if (armed != SimNode.Crash.BEFORE) {
             store.accept(bytes);
         }
-        if (armed != SimNode.Crash.NONE) crash.accept(n);
+        if (armed != SimNode.Crash.NONE) world.lifecycle().crash(n);
         return armed == SimNode.Crash.NONE;
     }
 
