@@ -29,7 +29,7 @@ record HeapRegions(long wasteBytes, long liveBytes, boolean marked) {
         return of((String) server.invoke(commands, "vmInfo", null, null));
     }
 
-    private static HeapRegions of(String info) throws JMException {
+    static HeapRegions of(String info) throws JMException {
         int table = info.indexOf("Heap Regions:");
         Matcher row = ROW.matcher(info);
         if (table < 0 || !row.find(table)) throw new JMException("VM.info lists no regions");
