@@ -110,17 +110,17 @@ final class Bytecode {
     }
 
     void step(int op) throws ClassNotFoundException {
-        if (op <= 20) constant(op);
-        else if (op <= 45) push(local(op <= 25 ? next() : (op - 26) % 4));
-        else if (op <= 53) element((int) pop(), pop());
-        else if (op <= 78) setLocal(op <= 58 ? next() : (op - 59) % 4, pop());
-        else if (op <= 86) setElement(pop(), (int) pop(), pop());
-        else if (op <= 95) rearrange(op);
-        else if (op <= 152) calculate(op);
-        else if (op <= 167 || op == 198 || op == 199) branch(op);
+        if (op <= 20) constant(op); // nop to ldc2_w
+        else if (op <= 45) push(local(op <= 25 ? next() : (op - 26) % 4)); // iload to aload_3
+        else if (op <= 53) element((int) pop(), pop()); // iaload to saload
+        else if (op <= 78) setLocal(op <= 58 ? next() : (op - 59) % 4, pop()); // istore to astore_3
+        else if (op <= 86) setElement(pop(), (int) pop(), pop()); // iastore to sastore
+        else if (op <= 95) rearrange(op); // pop to swap
+        else if (op <= 152) calculate(op); // iadd to dcmpg
+        else if (op <= 167 || op == 198 || op == 199) branch(op); // ifeq to goto, ifnull, ifnonnull
         else if (op == 188) push(Array.newInstance(ARRAYS.get(next() - 4), (int) pop()));
         else if (op == 189) push(Array.newInstance(owner.classAt(code.getChar()), (int) pop()));
-        else if (op == 190) push(Array.getLength(pop()));
+        else if (op == 190) push(Array.getLength(pop())); // arraylength
         else if (op == 192) code.getChar(); // checkcast
         else if (op == 193) push(owner.classAt(code.getChar()).isInstance(pop()) ? 1 : 0);
         else throw unsupported(op);
@@ -131,16 +131,16 @@ final class Bytecode {
     }
 
     private void constant(int op) throws ClassNotFoundException {
-        if (op == 0) return;
-        if (op == 1) push(null);
-        else if (op <= 8) push(op - 3);
-        else if (op <= 10) push(op - 9L);
-        else if (op <= 13) push(op - 11f);
-        else if (op <= 15) push(op - 14d);
-        else if (op == 16) push((int) code.get());
-        else if (op == 17) push((int) code.getShort());
+        if (op == 0) return; // nop
+        if (op == 1) push(null); // aconst_null
+        else if (op <= 8) push(op - 3); // iconst_m1 to iconst_5
+        else if (op <= 10) push(op - 9L); // lconst
+        else if (op <= 13) push(op - 11f); // fconst
+        else if (op <= 15) push(op - 14d); // dconst
+        else if (op == 16) push((int) code.get()); // bipush
+        else if (op == 17) push((int) code.getShort()); // sipush
         else {
-            int index = op == 18 ? next() : code.getChar();
+            int index = op == 18 ? next() : code.getChar(); // ldc, or ldc_w and ldc2_w
             Object value = owner.constant(index);
             if (value == null && !owner.name(index).startsWith("$jacoco")) throw unsupported(op);
             push(value == null ? PROBES : value);
@@ -160,28 +160,28 @@ final class Bytecode {
     private void rearrange(int op) {
         Object top = pop();
         boolean wide = top instanceof Long || top instanceof Double;
-        if (op == 87 || (op == 88 && wide)) return;
-        if (op == 95 || op == 90) stack.add(stack.size() - 1, top);
-        else if (op == 89 || (op == 92 && wide)) push(top);
+        if (op == 87 || (op == 88 && wide)) return; // pop, pop2
+        if (op == 95 || op == 90) stack.add(stack.size() - 1, top); // swap, dup_x1
+        else if (op == 89 || (op == 92 && wide)) push(top); // dup, dup2
         else throw unsupported(op);
         if (op != 95) push(top);
     }
 
     private void calculate(int op) {
-        if (op == 132) {
+        if (op == 132) { // iinc
             int slot = next();
             setLocal(slot, (int) local(slot) + code.get());
             return;
         }
         Number last = (Number) pop();
-        if (op >= 148) {
+        if (op >= 148) { // lcmp to dcmpg
             push(compare(op, (Number) pop(), last));
-        } else if (op >= 133) {
+        } else if (op >= 133) { // i2l to i2s
             Class<?> to = convertedType(op - 133);
             push(widened(to, as(to, last)));
         } else {
             Class<?> type = NUMBERS.get(op % (op >= 120 ? 2 : 4));
-            Number first = op >= 116 && op <= 119 ? last : (Number) pop();
+            Number first = op >= 116 && op <= 119 ? last : (Number) pop(); // ineg to dneg
             if (type == int.class || type == long.class) {
                 push(as(type, whole(op, first.longValue(), last.longValue())));
             } else {
@@ -204,12 +204,12 @@ final class Bytecode {
             case 108, 109 -> a / b;
             case 112, 113 -> a % b;
             case 116, 117 -> -a;
-            case 120 -> a << (b & 31);
-            case 121 -> a << b;
-            case 122 -> a >> (b & 31);
-            case 123 -> a >> b;
-            case 124 -> (a & 0xffffffffL) >>> (b & 31);
-            case 125 -> a >>> b;
+            case 120 -> a << (b & 31); // ishl
+            case 121 -> a << b; // lshl
+            case 122 -> a >> (b & 31); // ishr
+            case 123 -> a >> b; // lshr
+            case 124 -> (a & 0xffffffffL) >>> (b & 31); // iushr
+            case 125 -> a >>> b; // lushr
             case 126, 127 -> a & b;
             case 128, 129 -> a | b;
             default -> a ^ b;
@@ -228,25 +228,25 @@ final class Bytecode {
     }
 
     private static int compare(int op, Number a, Number b) {
-        if (op == 148) return Long.compare(a.longValue(), b.longValue());
+        if (op == 148) return Long.compare(a.longValue(), b.longValue()); // lcmp
         if (a.doubleValue() == b.doubleValue()) return 0;
-        if (op % 2 == 0) return a.doubleValue() < b.doubleValue() ? -1 : 1;
+        if (op % 2 == 0) return a.doubleValue() < b.doubleValue() ? -1 : 1; // fcmpg, dcmpg
         return a.doubleValue() > b.doubleValue() ? 1 : -1;
     }
 
     private void branch(int op) {
         int target = code.position() - 1 + code.getShort();
-        if (op == 167 || isTaken(op)) code.position(target);
+        if (op == 167 || isTaken(op)) code.position(target); // goto
     }
 
     @SuppressWarnings("ReferenceEquality") // that is what these instructions test
     private boolean isTaken(int op) {
-        if (op >= 198) return (pop() == null) == (op == 198);
-        if (op >= 165) {
+        if (op >= 198) return (pop() == null) == (op == 198); // ifnull, ifnonnull
+        if (op >= 165) { // if_acmpeq, if_acmpne
             Object top = pop();
             return (pop() == top) == (op == 165);
         }
-        int second = op >= 159 ? (int) pop() : 0;
+        int second = op >= 159 ? (int) pop() : 0; // if_icmpeq to if_icmple, or ifeq to ifle
         int first = (int) pop();
         return switch ((op - 153) % 6) {
             case 0 -> first == second;

@@ -21,6 +21,10 @@ import java.util.Optional;
  * from its bytecode (ADR 0073). It follows the application's functions, constructors and constants,
  * and calls only what {@link PureLibrary} lists. Calling the constructor would need values for the
  * other parameters, and would not show where a value comes from.
+ *
+ * <p>A listed method is trusted by its name, and so are the application's {@code equals}, {@code
+ * hashCode} and {@code compareTo} when a collection calls them. Any other method of the JDK, and
+ * any instruction that {@link Bytecode} lacks, counts as not constant even if its result is.
  */
 public final class ConstantDefault {
     private static final int STEPS_MAX = 100_000;
