@@ -108,7 +108,9 @@ class ConstructorChecks {
         comesBack(Remarked("a", remark = Remark(null)), """{"channel":"web","id":"a"}""")
         isAddedAs(Remarked("a"))
         isAddedAs(Wrapped("a"))
-        assertThat(types(Alike::class.java).shape().defaults().values).containsExactly("\"none\"")
+        // Later compilers also give this class a constructor without parameters.
+        val preset = if (Alike::class.java.constructors.any { it.parameterCount == 0 }) TypeShape.PRESET else ""
+        assertThat(types(Alike::class.java).shape().defaults().values).containsExactly("$preset\"none\"")
     }
 
     data class Wide(
