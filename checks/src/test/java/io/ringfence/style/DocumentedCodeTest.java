@@ -207,14 +207,14 @@ class DocumentedCodeTest {
         assertThat(code).as(said::toString).isZero();
     }
 
-    /** {@code SpringExampleIT} builds and runs it. */
+    /** {@code SpringExampleIT} builds and runs it, and compiles the first block, for entities. */
     @Test
     void beansAndDependenciesAreThoseOfTheExample() {
         String application =
-                Stream.of("Jobs", "JobsController", "FinishedJobs")
+                Stream.of("Jobs", "FinishedJobs")
                         .map(name -> Pages.text(EXAMPLE + "src/main/java/jobs/" + name + ".java"))
                         .collect(Collectors.joining());
-        assertThat(blocks(SPRING, "java"))
+        assertThat(blocks(SPRING, "java").stream().skip(1))
                 .isNotEmpty()
                 .allSatisfy(beans -> assertThat(application).containsIgnoringWhitespaces(beans));
         assertThat(Pages.text(EXAMPLE + "build.gradle"))

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * A copy of {@code examples/spring-boot}, with the manual's YAML, and with more tests, which use
- * the remaining modules, JPA and mocks.
+ * A copy of {@code examples/spring-boot}, with the manual's YAML and entities, and with more tests,
+ * which use the remaining modules, JPA and mocks.
  */
 final class SpringProject {
     static final String JAR = "java -jar target/jobs-1.jar";
@@ -20,14 +21,42 @@ final class SpringProject {
             "<dependency><groupId>%s</groupId><artifactId>%s</artifactId>"
                     + "<scope>%s</scope></dependency>";
 
+    private static final String IMPORTS =
+            """
+            package shop;
+
+            import io.ringfence.api.Outcome;
+            import io.ringfence.entity.EntityClient;
+            import java.time.Duration;
+            import java.util.concurrent.CompletionStage;
+            import org.springframework.web.bind.annotation.*;
+            """;
+
     private SpringProject() {}
+
+    private static Stream<String> manual(String language) throws IOException {
+        return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
+                .matcher(Files.readString(Path.of("../docs/use/spring-boot.md")))
+                .results()
+                .map(block -> block.group(1));
+    }
+
+    /** The manual's controller, and the tutorial's entities. They are only compiled. */
+    private static Map<String, String> entities() throws IOException {
+        Map<String, String> tutorial = TutorialPage.read("tutorial.md", Map.of()).takeFiles();
+        return Map.of(
+                "src/test/java/shop/Stock.java",
+                tutorial.get("src/main/java/shop/Stock.java"),
+                "src/test/java/shop/Order.java",
+                tutorial.get("src/main/java/shop/Order.java"),
+                "src/test/java/shop/StockController.java",
+                IMPORTS + manual("java").findFirst().orElseThrow());
+    }
 
     /** The manual's YAML for a group of several nodes, or else all its other YAML. */
     static String manualYaml(boolean ofSeveralNodes) throws IOException {
-        return Pattern.compile("(?ms)^```yaml\n(.*?)^```$")
-                .matcher(Files.readString(Path.of("../docs/use/spring-boot.md")))
-                .results()
-                .map(block -> "---\n" + block.group(1))
+        return manual("yaml")
+                .map(yaml -> "---\n" + yaml)
                 .filter(yaml -> yaml.contains("voters:") == ofSeveralNodes)
                 .collect(Collectors.joining());
     }
@@ -38,6 +67,7 @@ final class SpringProject {
     static void write(Path root, String boot) throws IOException {
         TutorialProject project = new TutorialProject(root);
         project.copy(Path.of("../examples/spring-boot"));
+        project.write(entities());
         String more =
                 DEPENDENCY.formatted("io.ringfence", "ringfence-client", "test")
                         + DEPENDENCY.formatted("io.ringfence", "ringfence-app", "test");

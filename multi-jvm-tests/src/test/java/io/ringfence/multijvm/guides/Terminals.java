@@ -47,11 +47,16 @@ final class Terminals {
     /** Plays lines like {@code r1> input}, each followed by the expected output. */
     void talk(List<String> dialogue) {
         for (int i = 0; i < dialogue.size(); i += 2) {
-            String[] typed = dialogue.get(i).split("> ");
-            Terminal terminal = terminals.get(typed[0]);
-            terminal.type(typed[1]);
-            assertThat(terminal.nextLine()).as(dialogue.get(i)).isEqualTo(dialogue.get(i + 1));
+            assertThat(answer(dialogue.get(i))).as(dialogue.get(i)).isEqualTo(dialogue.get(i + 1));
         }
+    }
+
+    /** Plays a line like {@code r1> input}, and returns the output. */
+    String answer(String line) {
+        String[] typed = line.split("> ");
+        Terminal terminal = terminals.get(typed[0]);
+        terminal.type(typed[1]);
+        return terminal.nextLine();
     }
 
     /** Runs a command in which {@code PROCESS} stands for the terminal's process id. */

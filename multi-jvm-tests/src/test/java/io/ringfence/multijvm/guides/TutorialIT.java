@@ -2,13 +2,16 @@ package io.ringfence.multijvm.guides;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.Terminal;
+import io.ringfence.multijvm.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -52,9 +55,7 @@ class TutorialIT {
         startAsAnEditorDoes(nodes.get("r1").replaceAll(" -D\\S+", ""));
         terminals.start(nodes);
         terminals.talk(page.takeDialogue());
-        terminals.talk(page.takeDialogue());
-        terminals.kill(page.takeCommand(), "r1");
-        terminals.talk(page.takeDialogue());
+        killTheLeader(page);
         terminals.killAll();
         terminals.start(nodes);
         terminals.talk(page.takeDialogue());
@@ -75,21 +76,44 @@ class TutorialIT {
         }
     }
 
-    /** The page on changes shows how the project's test finds this mistake. */
+    /** The page calls the leader r1, and tells the reader to swap the names. */
+    private void killTheLeader(TutorialPage page) {
+        String question = page.takeDialogue().get(0);
+        AtomicReference<String> answer = new AtomicReference<>();
+        // The answer is "none" while the leader moves, or responds late.
+        Await.until(
+                "a node names the leader",
+                TestCluster.FORMING,
+                () -> {
+                    answer.set(terminals.answer(question));
+                    return REPLICAS.contains(answer.get());
+                },
+                answer::get);
+        String leader = answer.get();
+        terminals.kill(page.takeCommand(), leader);
+        terminals.talk(
+                page.takeDialogue().stream()
+                        .map(line -> line.replace(leader + ">", "r1>"))
+                        .toList());
+    }
+
+    /** The page says that the project's test protects the data of earlier releases. */
     private static void makeMistake(TutorialProject project) throws IOException {
-        TutorialPage page = TutorialPage.read("releases.md", Map.of());
-        page.takeOnly("## A test finds mistakes");
-        project.change(page.takeChanges());
-        assertThat(project.buildExpectingFailure("mvn test").lines().toList())
-                .containsSequence(page.takeDialogue());
-        assertThat(page.isDone()).isTrue();
+        String renaming =
+                """
+                -    public String name() { return "stock"; }
+                +    public String name() { return "inventory"; }
+                """;
+        project.change(Map.of("src/main/java/shop/Stock.java", renaming));
+        assertThat(project.buildExpectingFailure("mvn test"))
+                .contains("the kind of entity stock was removed or renamed");
     }
 
     private void upgrade(TutorialPage page, TutorialProject project, Map<String, String> nodes)
             throws IOException {
         project.change(page.takeChanges());
         project.build(page.takeCommand());
-        nodes.replaceAll((replica, command) -> command.replace("stock-1.jar", "stock-2.jar"));
+        nodes.replaceAll((replica, command) -> command.replace("shop-1.jar", "shop-2.jar"));
         assertThat(nodes.get("r3")).isEqualTo(page.takeCommand());
         terminals.replace("r3", nodes.get("r3"));
         terminals.talk(page.takeDialogue());

@@ -21,11 +21,10 @@ final class TutorialPage {
     private static final Set<String> NO_FILE = Set.of("", "sh", CHANGE);
 
     /**
-     * @param heading the heading above the block
      * @param before the last line of text before the block
      * @param language empty for terminal sessions
      */
-    private record Block(String heading, String before, String language, String text) {}
+    private record Block(String before, String language, String text) {}
 
     private final List<Block> blocks = new ArrayList<>();
 
@@ -50,12 +49,10 @@ final class TutorialPage {
     }
 
     private void parse(List<String> lines) {
-        String heading = "";
         String before = "";
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             if (!line.startsWith("```")) {
-                if (line.startsWith("#")) heading = line;
                 if (!line.isBlank()) before = line;
                 continue;
             }
@@ -64,15 +61,10 @@ final class TutorialPage {
             String text = String.join("\n", lines.subList(i + 1, end)) + "\n";
             String language = line.substring(3);
             for (String each : language.equals("sh") ? text.lines().toList() : List.of(text)) {
-                blocks.add(new Block(heading, before, language, each));
+                blocks.add(new Block(before, language, each));
             }
             i = end;
         }
-    }
-
-    /** Drops all blocks except those directly below that heading. */
-    void takeOnly(String heading) {
-        blocks.removeIf(block -> !block.heading.equals(heading));
     }
 
     /** File contents, by their paths in the project. */
