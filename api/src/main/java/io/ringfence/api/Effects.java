@@ -25,7 +25,7 @@ import org.pcollections.TreePVector;
  */
 public final class Effects {
     public static final Effects NONE =
-            new Effects(TreePMap.empty(), TreePSet.empty(), TreePVector.empty());
+            new Effects(TreePMap.empty(), TreePSet.empty(), TreePVector.empty(), false);
 
     /** The maximum length of a timer's key, in characters. */
     public static final int KEY_LENGTH_MAX = 1_024;
@@ -35,11 +35,14 @@ public final class Effects {
     private final TreePMap<String, Optional<Instant>> timers;
     private final TreePSet<String> outboxes;
     private final PVector<Object> messages;
+    private final boolean deletesEntity;
 
     private Effects(
             TreePMap<String, Optional<Instant>> timers,
             TreePSet<String> outboxes,
-            PVector<Object> messages) {
+            PVector<Object> messages,
+            boolean deletesEntity) {
+        this.deletesEntity = deletesEntity;
         this.messages = messages;
         this.timers = timers;
         this.outboxes = outboxes;
@@ -52,12 +55,14 @@ public final class Effects {
      * @throws IllegalArgumentException if the key is too long, or is not valid Unicode
      */
     public Effects schedule(String key, Instant at) {
-        return new Effects(timers.plus(checkedKey(key), Optional.of(at)), outboxes, messages);
+        return new Effects(
+                timers.plus(checkedKey(key), Optional.of(at)), outboxes, messages, deletesEntity);
     }
 
     /** Cancels the timer with that key, if there is one. */
     public Effects cancel(String key) {
-        return new Effects(timers.plus(checkedKey(key), Optional.empty()), outboxes, messages);
+        return new Effects(
+                timers.plus(checkedKey(key), Optional.empty()), outboxes, messages, deletesEntity);
     }
 
     /**
@@ -66,7 +71,7 @@ public final class Effects {
      * @param outbox 1 to 64 of the characters {@code a-z A-Z 0-9 _ -}
      */
     public Effects publish(String outbox) {
-        return new Effects(timers, outboxes.plus(checkedOutbox(outbox)), messages);
+        return new Effects(timers, outboxes.plus(checkedOutbox(outbox)), messages, deletesEntity);
     }
 
     /**
@@ -78,7 +83,15 @@ public final class Effects {
      */
     public Effects send(Object command) {
         return new Effects(
-                timers, outboxes, messages.plus(Objects.requireNonNull(command, "command")));
+                timers,
+                outboxes,
+                messages.plus(Objects.requireNonNull(command, "command")),
+                deletesEntity);
+    }
+
+    /** Adds what {@code Entity.delete()} starts. Any other state machine's decision is rejected. */
+    public Effects deleteEntity() {
+        return new Effects(timers, outboxes, messages, true);
     }
 
     /** The decision with these effects and one event. */
@@ -111,7 +124,12 @@ public final class Effects {
     }
 
     public boolean isEmpty() {
-        return timers.isEmpty() && outboxes.isEmpty() && messages.isEmpty();
+        return timers.isEmpty() && outboxes.isEmpty() && messages.isEmpty() && !deletesEntity;
+    }
+
+    /** Whether the decision deletes its entity. */
+    public boolean deletesEntity() {
+        return deletesEntity;
     }
 
     private static String checkedKey(String key) {
@@ -144,17 +162,19 @@ public final class Effects {
         return other instanceof Effects that
                 && timers.equals(that.timers)
                 && outboxes.equals(that.outboxes)
-                && messages.equals(that.messages);
+                && messages.equals(that.messages)
+                && deletesEntity == that.deletesEntity;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(timers, outboxes, messages);
+        return Objects.hash(timers, outboxes, messages, deletesEntity);
     }
 
     @Override
     public String toString() {
         String sent = messages.isEmpty() ? "" : ", messages=" + messages;
-        return "Effects[timers=" + timers + ", outboxes=" + outboxes + sent + "]";
+        String end = deletesEntity ? ", deletesEntity]" : "]";
+        return "Effects[timers=" + timers + ", outboxes=" + outboxes + sent + end;
     }
 }

@@ -10,8 +10,8 @@ import io.ringfence.api.internal.client.ServiceClient;
 import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
-import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.Kind;
+import io.ringfence.entity.internal.Kinds;
 import io.ringfence.entity.internal.client.KindClient;
 import java.util.HashMap;
 import java.util.List;
@@ -126,12 +126,11 @@ public final class RingfenceClient implements Extension {
     }
 
     private <S, C, R> EntityClient<S, C, R> start(String group, Entity<S, C, ?, R> kind) {
-        EntityMachine machine = EntityMachine.of(List.of(kind));
+        Kinds kinds = Kinds.of(List.of(kind));
         return new KindClient<>(
                 group,
                 Kind.of(kind),
-                new PartitionRouter<>(
-                        system, group, machine.codec(), machine::key, commandBytesMax),
+                new PartitionRouter<>(system, group, kinds.codec(), kinds::key, commandBytesMax),
                 () -> system,
                 system.getWhenTerminated().toCompletableFuture()::isDone);
     }

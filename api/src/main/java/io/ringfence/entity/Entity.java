@@ -5,7 +5,6 @@ import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.JsonMapping;
-import io.ringfence.api.internal.Deletion;
 import java.util.Set;
 
 /**
@@ -76,7 +75,7 @@ public interface Entity<S, C, E, R> {
      * The decision may also send and publish. A later command finds the {@link #empty} state.
      */
     default Effects delete() {
-        return Effects.NONE.send(Deletion.DELETE_ENTITY);
+        return Effects.NONE.deleteEntity();
     }
 
     /**

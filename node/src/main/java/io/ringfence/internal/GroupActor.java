@@ -60,7 +60,6 @@ import io.ringfence.internal.request.ReaderActor;
 import io.ringfence.internal.request.RouterActor;
 import io.ringfence.internal.request.StatusActor;
 import io.ringfence.internal.request.WatchersActor;
-import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.ReplicaId;
 import java.util.HashSet;
@@ -249,7 +248,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
     }
 
     private Behavior<GroupActorMessage> onStopped() {
-        shared.entityFiles().ifPresent(EntityFiles::close);
+        shared.storage().close();
         return this;
     }
 

@@ -20,7 +20,6 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.Backlogs;
-import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.GroupValidator;
@@ -42,6 +41,10 @@ import io.ringfence.internal.context.ReleaseGauges;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.context.StateGauges;
 import io.ringfence.internal.context.TypeProblems;
+import io.ringfence.internal.entity.EntityMachine;
+import io.ringfence.internal.entity.EntityStorage;
+import io.ringfence.internal.entity.store.EntityDirectory;
+import io.ringfence.internal.entity.store.EntityFiles;
 import io.ringfence.internal.leader.BalanceActor;
 import io.ringfence.internal.membership.ForcedDisconnect;
 import io.ringfence.internal.membership.GroupNodes;
@@ -67,8 +70,8 @@ import io.ringfence.internal.replica.Machine;
 import io.ringfence.internal.replica.Storage;
 import io.ringfence.internal.replica.StoredState;
 import io.ringfence.internal.replica.WaitingValues;
-import io.ringfence.internal.store.EntityDirectory;
-import io.ringfence.internal.store.EntityFiles;
+import io.ringfence.internal.state.HeapStorage;
+import io.ringfence.internal.state.StateStorage;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
@@ -192,7 +195,7 @@ public final class NodeGroups {
         GroupTypes own = types.get();
         StateMachine<S, C, R> machine = own.withDefaults(group.machine());
         GroupContext shared =
-                createContext(roster, machine, own, Optional.empty(), Optional.empty());
+                createContext(roster, machine, own, Optional.empty(), new HeapStorage());
         verdicts.add(
                 shared.types()
                         .verdict()
@@ -330,10 +333,10 @@ public final class NodeGroups {
                 Supplier<GroupRelease> activated) {
             GroupTypes own = types.forPartition(activated);
             StateMachine<?, C, R> bound = own.withDefaults(machine);
-            Optional<EntityFiles> files = EntityMachine.in(machine).map(entities -> files(roster));
+            StateStorage storage = storage(machine, roster);
             GroupContext shared;
             synchronized (NodeGroups.this) {
-                shared = createContext(roster, bound, own, Optional.of(peers), files);
+                shared = createContext(roster, bound, own, Optional.of(peers), storage);
             }
             effects.add(shared.effects());
             shared.effects().beside(effects);
@@ -346,11 +349,13 @@ public final class NodeGroups {
             return handle.running();
         }
 
-        private EntityFiles files(Roster roster) {
-            return new EntityFiles(
-                    EntityDirectory.of(directory, roster.group()),
-                    budget::entityBytes,
-                    system.dispatchers().lookup(DispatcherSelector.blocking()));
+        private StateStorage storage(StateMachine<?, ?, ?> machine, Roster roster) {
+            if (EntityMachine.in(machine).isEmpty()) return new HeapStorage();
+            return new EntityStorage(
+                    new EntityFiles(
+                            EntityDirectory.of(directory, roster.group()),
+                            budget::entityBytes,
+                            system.dispatchers().lookup(DispatcherSelector.blocking())));
         }
 
         @Override
@@ -396,7 +401,7 @@ public final class NodeGroups {
             StateMachine<?, ?, ?> machine,
             GroupTypes types,
             Optional<Supplier<Set<ReplicaId>>> peers,
-            Optional<EntityFiles> entityFiles) {
+            StateStorage storage) {
         MeterFactory own = meterFactory.with("replica", settings.replica().name());
         if (started.isEmpty()) {
             FailoverGauges.register(meterFactory, FailoverBound.of(system.settings().config()));
@@ -427,7 +432,7 @@ public final class NodeGroups {
                 budget,
                 false,
                 peers,
-                entityFiles);
+                storage);
     }
 
     /** Only event-sourced groups have timers and outboxes, and metrics for them. */

@@ -25,8 +25,9 @@ import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.internal.Contexts;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.entity.EntityStorage;
+import io.ringfence.internal.entity.store.EntityFiles;
 import io.ringfence.internal.memory.MemoryBudget;
-import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
@@ -137,7 +138,7 @@ class ReadAheadTest {
         orders = host.entities(Order.class);
         done(stocks.state("first", TIMEOUT));
         partition = host.partitioned(group).current().orElseThrow().replica(0).orElseThrow();
-        files = Contexts.of(partition).entityFiles().orElseThrow();
+        files = ((EntityStorage) Contexts.of(partition).storage()).files();
         files.limitHeap(0);
     }
 

@@ -40,6 +40,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             ". To put a value into an outbox, use publish(outbox).persist(event, reply)";
 
     private final EventSourced<S, C, E, R> definition;
+    private final MachineHooks<C> hooks;
     private final Codec<C, R> codec;
     private final EventCodec<E> events;
     private final SnapshotCodec<S> snapshots;
@@ -66,6 +67,10 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             SnapshotCodec<S> snapshots,
             Partition partition) {
         this.definition = definition;
+        this.hooks =
+                definition instanceof MachineOfKinds<S, C, E, R> kinds
+                        ? kinds
+                        : new MachineHooks<>() {};
         this.codec = codec;
         this.events = events;
         this.snapshots = snapshots;
@@ -79,6 +84,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     private EventSourcedMachine(EventSourcedMachine<S, C, E, R> given, int format) {
         this.definition = given.definition;
+        this.hooks = given.hooks;
         this.codec = MachineFormats.in(format, given.codec);
         this.events = JsonFormat.in(format, given.events);
         this.snapshots = JsonFormat.in(format, given.snapshots);
@@ -149,13 +155,17 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return definition;
     }
 
+    public MachineHooks<C> hooks() {
+        return hooks;
+    }
+
     public EventCodec<E> events() {
         return events;
     }
 
     /** An event, a message or a reply cannot be encoded, or is not read back as the same value. */
     public static final class EncodingFailure extends IllegalArgumentException {
-        private EncodingFailure(String message, Throwable cause) {
+        public EncodingFailure(String message, Throwable cause) {
             super(FailureText.ERROR + message, cause);
         }
     }
@@ -173,11 +183,8 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return decided(state, decision, () -> encodeReply(decision.reply(), context), guard);
     }
 
-    /** Another partition would take an entity for empty. Other queries may go to all partitions. */
     public R query(S state, Context context, C query) {
-        if (partition.count() > 1 && definition instanceof MachineOfKinds) {
-            partition.requireOwn(key(query));
-        }
+        if (partition.count() > 1) hooks.keyOfQuery(query).ifPresent(partition::requireOwn);
         return definition.query(state, context, query);
     }
 
@@ -197,7 +204,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     /** Whether the state machine overrides {@link EventSourced#onTimer}. */
     public boolean hasTimers() {
-        if (definition instanceof MachineOfKinds<S, C, E, R> kinds) return kinds.hasTimers();
+        if (!hooks.mayHaveTimers()) return false;
         try {
             return !definition
                     .getClass()
@@ -229,6 +236,9 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
 
     @SuppressWarnings("unchecked") // receiver has checked the type
     private EntryEffects effects(Decision<E, R> decision) {
+        if (decision.effects().deletesEntity()) {
+            throw new EncodingFailure("only the decision of an entity can delete it", null);
+        }
         EntryEffects effects = DecisionEffects.of(decision);
         if (decision.effects().messages().isEmpty()) return effects;
         List<Sent> sent = new ArrayList<>();
@@ -253,8 +263,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             String what = "the state machine sends a " + message.getClass().getName();
             throw new EncodingFailure(what + ", which is not one of its commands" + PUBLISH, e);
         } catch (IllegalArgumentException e) {
-            if (!(definition instanceof MachineOfKinds)) throw e;
-            throw new EncodingFailure("a command cannot be sent: " + e.getMessage(), e);
+            throw hooks.unsendable(e);
         }
     }
 
@@ -307,11 +316,9 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return new EncodingFailure(what + " (" + FailureText.withClass(cause) + ")", cause);
     }
 
-    /** What an outbox holds of an encoded event. Equal on all replicas. */
+    /** See {@link MachineHooks#published}. */
     public Payload published(Payload event) {
-        if (!(definition instanceof MachineOfKinds<S, C, E, R> kinds)
-                || !Feature.BARE_EVENTS.isActive(format)) return event;
-        return Payload.wrap(events.encode(kinds.published(events.decode(event.toByteArray()))));
+        return hooks.published(event, format);
     }
 
     public S fold(S state, List<E> events) {

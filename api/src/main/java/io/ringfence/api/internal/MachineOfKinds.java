@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /** A state machine that consists of kinds of entity, each with JSON types of its own. */
-public interface MachineOfKinds<S, C, E, R> extends Partitioned<S, C, E, R> {
+public interface MachineOfKinds<S, C, E, R> extends Partitioned<S, C, E, R>, MachineHooks<C> {
     /** The types by the names of the kinds. */
     SortedMap<String, KindTypes<?, ?, ?, ?>> kindTypes();
 
@@ -20,12 +20,6 @@ public interface MachineOfKinds<S, C, E, R> extends Partitioned<S, C, E, R> {
 
     /** See {@link TypeCheck#problems}. */
     List<String> problems();
-
-    /** What an outbox holds of an event. */
-    E published(E event);
-
-    /** Whether any kind handles timers. */
-    boolean hasTimers();
 
     /** An equal state machine that reads and writes by the defaults that a group has stored. */
     MachineOfKinds<S, C, E, R> with(Supplier<MissingFields> stored);

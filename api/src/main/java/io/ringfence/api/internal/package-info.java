@@ -1,8 +1,7 @@
 /**
- * Internal: how the requests of services reach a group. May change without notice.
- *
- * <p>A service's {@code ClientActor} contacts the gateway of each node that may host the group,
- * which is the actor {@code /system/ringfence-GROUP/door}, and sends its requests to the first one
- * that responds. That node routes them to the leader like the requests of its own clients.
+ * Internal: what services and nodes share. May change without notice. This package adapts a user's
+ * state machine to the engine. Below it are the actors that send a service's requests ({@code
+ * client}), their messages ({@code wire}), JSON ({@code codec}), and the analysis of a user's
+ * classes and values ({@code values}).
  */
 package io.ringfence.api.internal;

@@ -25,7 +25,7 @@ public sealed interface EntityQuery {
             return new Follow(filter);
         }
 
-        boolean matches(String id) {
+        public boolean matches(String id) {
             int bit = bitOf(id, filter);
             return (filter[bit / Byte.SIZE] & (1 << (bit % Byte.SIZE))) != 0;
         }

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Joins arrays, each after its length as a varint, and splits them again. */
-final class Frames {
-    static final byte[] NONE = {};
+public final class Frames {
+    public static final byte[] NONE = {};
 
     private Frames() {}
 
-    static byte[] join(byte[]... parts) {
+    public static byte[] join(byte[]... parts) {
         int size = 0;
         for (byte[] part : parts) size += CodedOutputStream.computeByteArraySizeNoTag(part);
         byte[] joined = new byte[size];
@@ -27,7 +27,7 @@ final class Frames {
     }
 
     /** Throws {@link IllegalArgumentException} unless there are at least that many parts. */
-    static List<byte[]> split(byte[] joined, int partsMin) {
+    public static List<byte[]> split(byte[] joined, int partsMin) {
         List<byte[]> parts = new ArrayList<>(4);
         CodedInputStream in = CodedInputStream.newInstance(joined);
         try {
@@ -38,11 +38,11 @@ final class Frames {
         return parts;
     }
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    static String text(byte[] bytes) {
+    public static String text(byte[] bytes) {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 }

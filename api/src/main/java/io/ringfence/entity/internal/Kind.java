@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** One kind of entity, with the codecs of its types. Thread-safe. */
 public final class Kind<S, C, E, R> {
     /** A value's JSON, and the value that is read from that JSON. */
-    record Written<T>(byte[] json, T read) {}
+    public record Written<T>(byte[] json, T read) {}
 
     private final Entity<S, C, E, R> entity;
     private final String name;
@@ -81,11 +81,11 @@ public final class Kind<S, C, E, R> {
     }
 
     @SuppressWarnings("unchecked") // the class of the command has selected this kind
-    C command(Object command) {
+    public C command(Object command) {
         return (C) command;
     }
 
-    String idOf(Object command) {
+    public String idOf(Object command) {
         return EntityIds.of(name, entity.key(command(command)));
     }
 
@@ -106,14 +106,14 @@ public final class Kind<S, C, E, R> {
         return commands.decodeCommand(json);
     }
 
-    /** Decodes {@link EntityEvent#event}. */
+    /** Decodes a stored event. */
     public E event(byte[] json) {
         return events.decode(json);
     }
 
     /**
-     * Decodes {@link StoredEntity#state}. Even the empty state is a new copy, so that a change in
-     * place cannot reach another entity.
+     * Decodes a stored state. Even the empty state is a new copy, so that a change in place cannot
+     * reach another entity.
      */
     public S state(byte[] json) {
         try {
@@ -125,7 +125,7 @@ public final class Kind<S, C, E, R> {
     }
 
     /** The state for a client, which does not know the defaults that the group has stored. */
-    EntityReply.State forClient(EntityReply.State stored) {
+    public EntityReply.State forClient(EntityReply.State stored) {
         if (stored.json().length == 0 || !types.stateHasDefaults()) return stored;
         return new EntityReply.State(
                 stored.id(), sentStates.encodeReply(state(stored.json())), stored.deleted());
@@ -136,11 +136,11 @@ public final class Kind<S, C, E, R> {
         return state.json().length == 0 ? entity.empty() : sentStates.decodeReply(state.json());
     }
 
-    Written<E> writeEvent(E event) {
+    public Written<E> writeEvent(E event) {
         return written("event", events, event);
     }
 
-    byte[] writeState(S state) {
+    public byte[] writeState(S state) {
         return written("state", states, state).json();
     }
 
@@ -171,7 +171,7 @@ public final class Kind<S, C, E, R> {
     }
 
     /** One sentence for each type whose values cannot be stored. */
-    List<String> problems() {
+    public List<String> problems() {
         List<String> problems = new ArrayList<>();
         for (String role : ReleaseTypes.ROLES) {
             if (role.equals(ReleaseTypes.REPLIES) && !replies) continue;

@@ -1,6 +1,8 @@
 package io.ringfence.entity.internal;
 
+import io.ringfence.api.Codec;
 import io.ringfence.api.internal.codec.KindTypes;
+import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.entity.Entity;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,8 +22,7 @@ public final class Kinds {
     private final Map<String, Kind<?, ?, ?, ?>> byName = new HashMap<>();
     private final Map<Class<?>, Kind<?, ?, ?, ?>> byCommand = new ConcurrentHashMap<>();
 
-    /** Throws {@link IllegalArgumentException} unless the kinds can be told apart. */
-    Kinds(Stream<Kind<?, ?, ?, ?>> kinds) {
+    private Kinds(Stream<Kind<?, ?, ?, ?>> kinds) {
         all = kinds.sorted(Comparator.comparing(Kind::name)).toList();
         if (all.isEmpty()) {
             throw new IllegalArgumentException("a group needs at least one kind of entity");
@@ -36,6 +38,26 @@ public final class Kinds {
         for (Kind<?, ?, ?, ?> kind : all) register(kind.commandClass());
     }
 
+    /** Throws {@link IllegalArgumentException} unless the kinds can be told apart. */
+    public static Kinds of(List<? extends Entity<?, ?, ?, ?>> kinds) {
+        return new Kinds(kinds.stream().map(Kind::of));
+    }
+
+    /** The same kinds, which read and write by the defaults that a group has stored. */
+    public Kinds with(Supplier<MissingFields> stored) {
+        return new Kinds(all.stream().map(kind -> kind.with(stored)));
+    }
+
+    public Codec<Object, EntityReply> codec() {
+        return new EntityCodec(this);
+    }
+
+    /** The id of the entity that a command or an {@link EntityQuery.Read} is for. */
+    public String key(Object command) {
+        if (command instanceof Awaited awaited) return key(awaited.value());
+        return command instanceof EntityQuery.Read read ? read.id() : taking(command).idOf(command);
+    }
+
     private void register(Class<?> command) {
         byCommand.put(command, soleTaker(command));
         if (command.isSealed()) Stream.of(command.getPermittedSubclasses()).forEach(this::register);
@@ -46,7 +68,7 @@ public final class Kinds {
         return all;
     }
 
-    SortedMap<String, KindTypes<?, ?, ?, ?>> types() {
+    public SortedMap<String, KindTypes<?, ?, ?, ?>> types() {
         SortedMap<String, KindTypes<?, ?, ?, ?>> types = new TreeMap<>();
         for (Kind<?, ?, ?, ?> kind : all) types.put(kind.name(), kind.types());
         return types;

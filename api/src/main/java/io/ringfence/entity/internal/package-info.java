@@ -1,2 +1,2 @@
-/** Runs several kinds of entity as one partitioned state machine (ADR 0074). Not API. */
+/** The kinds of entity and their codecs, which clients and replicas share (ADR 0074). Not API. */
 package io.ringfence.entity.internal;

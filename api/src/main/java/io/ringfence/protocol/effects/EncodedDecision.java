@@ -31,6 +31,13 @@ public record EncodedDecision<S>(
         this(events, reply, refusal, after, decoded, effects, "", false);
     }
 
+    /** The size of the events, the effects and the reply, which the size of a command limits. */
+    public long sizeBytes() {
+        long bytes = (long) reply.size() + effects.sizeBytes();
+        for (Payload event : events) bytes += Math.max(1, event.size());
+        return bytes;
+    }
+
     public EncodedDecision<S> withCommandType(String type) {
         return new EncodedDecision<>(
                 events, reply, refusal, after, decoded, effects, type, awaitsUpgrade);

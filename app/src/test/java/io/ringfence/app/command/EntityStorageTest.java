@@ -17,7 +17,8 @@ import io.ringfence.entities.Shop.Stock;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.internal.Contexts;
 import io.ringfence.internal.context.GroupContext;
-import io.ringfence.internal.store.EntityDirectory;
+import io.ringfence.internal.entity.EntityStorage;
+import io.ringfence.internal.entity.store.EntityDirectory;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.log.Snapshot;
 import java.io.IOException;
@@ -104,7 +105,7 @@ class EntityStorageTest {
     }
 
     private void aSnapshotWhoseFileCannotBeWrittenFailsAndTheOldFileServes() throws IOException {
-        replica().entityFiles().orElseThrow().limitHeap(0);
+        ((EntityStorage) replica().storage()).files().limitHeap(0);
         addToAll();
         snapshot();
         Files.move(directory(), root.resolve("aside"));

@@ -7,7 +7,8 @@ import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.memory.SkippedSnapshots;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.metrics.Traces;
-import io.ringfence.internal.store.EntityFiles;
+import io.ringfence.internal.state.HeapStorage;
+import io.ringfence.internal.state.StateStorage;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.leader.Candidates;
@@ -25,7 +26,6 @@ import java.util.function.Supplier;
  * @param warmup whether the group exists only in memory, to warm up the JVM. It has no nodes, and
  *     its leader does not log
  * @param placed for a partition, the replicas that the placement table names now
- * @param entityFiles present for a partition of entities
  */
 public record GroupContext(
         Roster roster,
@@ -41,7 +41,7 @@ public record GroupContext(
         MemoryBudget budget,
         boolean warmup,
         Optional<Supplier<Set<ReplicaId>>> placed,
-        Optional<EntityFiles> entityFiles) {
+        StateStorage storage) {
     /** A warm-up group, whose only voter is named like this node's replica. */
     public static GroupContext forWarmup(SettingsTree tree) {
         return new GroupContext(
@@ -58,7 +58,7 @@ public record GroupContext(
                 new MemoryBudget(tree.budgetBytes(), () -> 1),
                 true,
                 Optional.empty(),
-                Optional.empty());
+                new HeapStorage());
     }
 
     public Settings settings() {

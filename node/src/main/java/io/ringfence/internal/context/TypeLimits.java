@@ -1,7 +1,6 @@
 package io.ringfence.internal.context;
 
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.MachineOfKinds;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.protocol.effects.EncodedDecision;
@@ -25,8 +24,7 @@ public record TypeLimits(TypeReaders readers, TypeGate gate, boolean retiring) {
             EncodedDecision<?> decision, EventSourcedMachine<?, ?, ?, ?> machine) {
         for (Object event : decision.decoded()) {
             Optional<String> why = why("an event", ReleaseTypes.EVENTS, event);
-            // The event of an entity contains its state.
-            if (why.isEmpty() && machine.definition() instanceof MachineOfKinds) {
+            if (why.isEmpty() && machine.hooks().logsStates()) {
                 why = why("the state", ReleaseTypes.STATE, event);
             }
             if (why.isPresent()) return why;

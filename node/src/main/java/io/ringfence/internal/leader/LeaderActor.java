@@ -42,7 +42,7 @@ import io.ringfence.internal.message.LeaderMessage.Wake;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
-import io.ringfence.internal.replica.ReadAhead;
+import io.ringfence.internal.replica.EventDecider;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.LeaderId;
@@ -237,7 +237,7 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
         if (steppingDown && !drain.started()) drain();
         ticks.afterStep(state, drain.started());
         pacing.afterStep(state);
-        ReadAhead.afterStep(state, tellLoaded);
+        EventDecider.readAhead(state, tellLoaded);
     }
 
     private void perform(LeaderAction action) {

@@ -119,7 +119,7 @@ public record NodeReport(
                             .fence()
                             .map(fence -> Backlog.of(shared.effects().status().outboxes()))
                             .orElse(Backlog.NONE),
-                    shared.entityFiles().isPresent(),
+                    shared.storage().directory().isPresent(),
                     shared.effects().pending().isFrozen());
         }
     }

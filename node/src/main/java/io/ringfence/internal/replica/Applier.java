@@ -7,6 +7,7 @@ import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.metrics.LeaderMetrics;
 import io.ringfence.internal.metrics.ReplicaMetrics;
+import io.ringfence.internal.state.StateStorage;
 import io.ringfence.persistence.snapshot.Futures;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
@@ -120,7 +121,7 @@ final class Applier<S, C, R> {
         }
         waiting = Optional.of(new ArrayList<>());
         long generation = this.generation;
-        machine.read(chunks, snapshot)
+        chunks.read(machine.reader(snapshot))
                 .whenComplete(
                         (state, failure) ->
                                 replica.tell(
@@ -145,7 +146,7 @@ final class Applier<S, C, R> {
     }
 
     /** A failure here is not disk damage but a problem of this node, and stops the node. */
-    private void resume(Machine.Image<S> state, Snapshot snapshot, Throwable failure) {
+    private void resume(StateStorage.Image<S> state, Snapshot snapshot, Throwable failure) {
         if (failure != null) {
             int written = snapshot.state().version();
             int known = machine.snapshots(snapshot.position().format()).version();

@@ -7,19 +7,23 @@ import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.api.internal.values.ValueText;
-import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.internal.context.DeclaredGrowth;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.MachineErrors;
 import io.ringfence.internal.context.TypeLimits;
 import io.ringfence.internal.metrics.ReplicaMetrics;
+import io.ringfence.internal.state.ReadAhead;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.StateUnavailable;
+import io.ringfence.protocol.leader.DeferredRequests;
+import io.ringfence.protocol.leader.LeaderRules;
+import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
@@ -38,9 +42,8 @@ import java.util.Optional;
  * @param stepsMillis the sum of all clock steps before the entries that it decides
  * @param origin drawn by each leader, so even a copy of all disks gives its new events other keys
  * @param types what the other nodes can read
- * @param reads present for entities
  */
-record EventDecider<S, C>(
+public record EventDecider<S, C>(
         EventSourcedMachine<S, C, ?, ?> machine,
         int bytesMax,
         ReplicaMetrics metrics,
@@ -48,9 +51,12 @@ record EventDecider<S, C>(
         long stepsMillis,
         long origin,
         TypeLimits types,
-        Optional<ReadAhead<C>> reads)
+        ReadAhead<C> reads)
         implements DecidingState.Decider<S> {
     private static final SecureRandom ORIGINS = new SecureRandom();
+
+    /** A batch of reads includes the timers that are due within this time. */
+    private static final long TIMERS_AHEAD_MILLIS = 100;
 
     EventDecider(
             EventSourcedMachine<S, C, ?, ?> machine,
@@ -66,24 +72,41 @@ record EventDecider<S, C>(
                 stepsMillis,
                 ORIGINS.nextLong() | 1,
                 shared.types().limits(TypeReaders.NONE),
-                ReadAhead.of(machine, shared));
+                shared.storage().readAhead(machine));
+    }
+
+    /** Loads what the leader waits for, if anything. Another thread then calls {@code onLoaded}. */
+    public static void readAhead(LeaderState leader, Runnable onLoaded) {
+        Replication r = leader.replication().orElse(null);
+        if (r == null
+                || !(r.ahead().orElse(null) instanceof DecidingState<?> ahead)
+                || !(ahead.machine() instanceof EventDecider<?, ?> decider)) return;
+        long soonMillis = LeaderRules.timeMillis(leader) + TIMERS_AHEAD_MILLIS;
+        int due = ahead.effects().nextTimerMillis() <= soonMillis ? 1 : 0;
+        if (!decider.reads.needsBatch(r.deferred().all().size() + due)) return;
+        decider.reads.load(
+                ahead.state(),
+                ahead.effects().timers().stream().takeWhile(t -> t.atMillis() <= soonMillis),
+                r.deferred().all().values().stream().map(DeferredRequests.Request::command),
+                ahead.format(),
+                onLoaded);
     }
 
     @Override
     public boolean isLoaded(S state, Payload command, int format) {
-        return reads.isEmpty() || reads.get().isLoaded(state, command, format);
+        return reads.isLoaded(state, command, format);
     }
 
     @Override
     public boolean isLoaded(S state, ScheduledTimer timer) {
-        return reads.isEmpty() || reads.get().isLoaded(state, timer);
+        return reads.isLoaded(state, timer);
     }
 
     @Override
     public EncodedDecision<S> decide(S state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
         EventSourcedMachine<S, C, ?, ?> inFormat = machine.in(format);
-        C decoded = reads.isEmpty() ? null : reads.get().take(payload).orElse(null);
+        C decoded = reads.take(payload).orElse(null);
         try {
             if (decoded == null) decoded = inFormat.codec().decodeCommand(payload.toByteArray());
         } catch (Throwable e) {
@@ -96,23 +119,31 @@ record EventDecider<S, C>(
             return EncodedDecision.refused(ExceptionText.unreadable(e), state);
         }
         EncodedDecision<S> decision =
-                DecisionSize.limited(
-                        state,
-                        decide(inFormat, state, decoded, command, version),
-                        bytesMax,
-                        format);
+                limited(state, decide(inFormat, state, decoded, command, version), format);
         boolean named = shared.groupSettings().inspector() && decoded != null;
         return named ? decision.withCommandType(nameOf(decoded, decision)) : decision;
     }
 
-    /**
-     * Only events name their entity, so a decision without any adds a slash and the entity's id.
-     */
+    /** Keeps the events, the effects and the reply within the size of one command. */
+    private EncodedDecision<S> limited(S before, EncodedDecision<S> decided, int format) {
+        if (decided.sizeBytes() <= bytesMax) return decided;
+        String parts =
+                decided.effects().isEmpty()
+                        ? "its events and its reply"
+                        : "its events, effects and reply";
+        String why =
+                "%s have %s bytes, and may have %s together (ringfence.leader.command-size)"
+                        .formatted(parts, decided.sizeBytes(), bytesMax);
+        return machine.hooks()
+                .tooLarge(before, decided, bytesMax, format)
+                .orElseGet(() -> EncodedDecision.refused(why, before));
+    }
+
     private String nameOf(C command, EncodedDecision<S> decision) {
         String type = ValueText.typeOf(command);
-        if (!decision.events().isEmpty() || shared.entityFiles().isEmpty()) return type;
+        if (!decision.events().isEmpty()) return type;
         try {
-            return type + "/" + machine.key(command);
+            return machine.hooks().nameWithoutEvents(type, command);
         } catch (Throwable e) {
             // The decision has failed in the same way, and reports it.
             return type;
@@ -156,7 +187,7 @@ record EventDecider<S, C>(
             S state, String key, EntryId id, long stampMillis, int version, int format) {
         long begun = metrics.deciding();
         try {
-            return DecisionSize.limited(
+            return limited(
                     state,
                     machine.in(format)
                             .onTimer(
@@ -164,7 +195,6 @@ record EventDecider<S, C>(
                                     context(id, stampMillis, version, Metadata.NONE),
                                     key,
                                     shared.decisions().guard()),
-                    bytesMax,
                     format);
         } catch (StateUnavailable e) {
             throw e;
@@ -193,12 +223,7 @@ record EventDecider<S, C>(
 
     @Override
     public Growth growth(S before, S after) {
-        if (!(after instanceof EntityMap entities)) return StateComparison.of(before, after);
-        long bytes = entities.growthBytes((EntityMap) before);
-        if (bytes == 0) {
-            return entities.hasDeleted((EntityMap) before) ? Growth.SHRINKS : Growth.NONE;
-        }
-        return bytes > 0 ? Growth.GROWS : Growth.SHRINKS;
+        return shared.storage().growth(before, after);
     }
 
     private Context context(EntryId id, long stampMillis, int version, Metadata metadata) {

@@ -63,26 +63,31 @@ final class LeaderReservations<S, C, R> {
 
     /** The outcome of a query; empty if it has to wait for a larger reservation. */
     Optional<Outcome<Payload>> answer(ReplicaMessage.RunQuery query, Machine<S, C, R> machine) {
-        if (query.clockMillis().isEmpty()) return Optional.of(machine.query(query.query()));
+        if (query.clockMillis().isEmpty())
+            return Optional.of(machine.queries().query(query.query()));
         long clockMillis = query.clockMillis().getAsLong();
         long steadyMillis = clockMillis - query.stepsMillis();
         Optional<Outcome<Payload>> answer =
-                machine.answer(
-                        query.query(),
-                        (state, wanted) ->
-                                held(machine)
-                                        .flatMap(
-                                                left ->
-                                                        left.use(
-                                                                state,
-                                                                clockMillis,
-                                                                steadyMillis,
-                                                                wanted))
-                                        .map(use -> used(use, machine.codec()))
-                                        .orElseGet(
-                                                () ->
-                                                        Optional.of(
-                                                                machine.callQuery(state, wanted))));
+                machine.queries()
+                        .answer(
+                                query.query(),
+                                (state, wanted) ->
+                                        held(machine)
+                                                .flatMap(
+                                                        left ->
+                                                                left.use(
+                                                                        state,
+                                                                        clockMillis,
+                                                                        steadyMillis,
+                                                                        wanted))
+                                                .map(use -> used(use, machine.codec()))
+                                                .orElseGet(
+                                                        () ->
+                                                                Optional.of(
+                                                                        machine.queries()
+                                                                                .call(
+                                                                                        state,
+                                                                                        wanted))));
         if (answer.isEmpty()) waiting.add(query);
         return answer;
     }

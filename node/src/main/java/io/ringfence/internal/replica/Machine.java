@@ -12,16 +12,15 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.JsonFormat;
-import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.api.internal.wire.SessionFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
-import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.MachineErrors;
-import io.ringfence.internal.message.ReplicaMessage.RunQuery;
 import io.ringfence.internal.metrics.ReplicaMetrics;
-import io.ringfence.persistence.snapshot.SnapshotReader;
+import io.ringfence.internal.state.StateStorage.Image;
+import io.ringfence.persistence.ChunkNames;
+import io.ringfence.persistence.ChunkStore;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
@@ -30,21 +29,17 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
-import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Sessions;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -62,7 +57,7 @@ public final class Machine<S, C, R> {
     private final GroupContext shared;
     private final MachineCalls calls;
     private final AppliedDigest appliedDigest = new AppliedDigest();
-    private final Optional<ReadAhead<C>> reads;
+    private final MachineQueries<S, C, R> queries;
     private S state;
     private Sessions sessions = Sessions.NONE;
     private PendingEffects effects = PendingEffects.NONE;
@@ -92,17 +87,9 @@ public final class Machine<S, C, R> {
         this.stateMachine = stateMachine;
         this.replyBytesMax = replyBytesMax;
         this.changes = changes;
-        this.state =
-                shared.entityFiles()
-                        .map(files -> asState(EntityMap.over(files, 0)))
-                        .orElseGet(stateMachine::empty);
-        this.reads = ReadAhead.of(stateMachine, shared);
+        this.state = shared.storage().empty(stateMachine);
+        this.queries = new MachineQueries<>(this, shared.storage().readAhead(stateMachine));
         useFormat(JsonFormat.FIRST, TypeShape.NONE);
-    }
-
-    @SuppressWarnings("unchecked") // only a group of entities has entity files
-    private S asState(EntityMap entities) {
-        return (S) entities;
     }
 
     private void useFormat(int format, TypeShape shape) {
@@ -116,6 +103,10 @@ public final class Machine<S, C, R> {
                         errors(),
                         types().commonReplies(codec, shape));
         changes.use(format, codec);
+    }
+
+    int format() {
+        return format;
     }
 
     /** The codec in the active data format. */
@@ -150,9 +141,6 @@ public final class Machine<S, C, R> {
         if (shared.groupSettings().inspector()) shared.published().state(at, now);
     }
 
-    /** The content of a snapshot. */
-    record Image<S>(S state, Sessions sessions, PendingEffects effects) {}
-
     /** A new instance with the snapshot's content, positioned after its entry. */
     Machine<S, C, R> at(Image<S> restored, Snapshot snapshot) {
         Machine<S, C, R> machine = reset();
@@ -178,7 +166,8 @@ public final class Machine<S, C, R> {
 
     /** What a snapshot at the last applied entry contains. */
     SnapshotContent<S> content() {
-        return new SnapshotContent<>(state, sessions, effects, snapshots(format), version, types());
+        return new SnapshotContent<>(
+                state, sessions, effects, snapshots(format), version, types(), shared.storage());
     }
 
     /**
@@ -226,22 +215,11 @@ public final class Machine<S, C, R> {
         return JsonFormat.in(format, stateMachine.snapshots());
     }
 
-    /** Reads a snapshot on another thread. Entities stay on the disk. */
-    CompletionStage<Image<S>> read(SnapshotChunks chunks, Snapshot snapshot) {
-        if (shared.entityFiles().isEmpty()) {
-            return chunks.read(snapshot.id(), records -> decode(records, snapshot.position()));
-        }
-        return chunks.restore(snapshot.id(), shared.entityFiles().get().repair())
-                .thenApply(
-                        read ->
-                                new Image<>(
-                                        asState(read.state()), read.sessions(), read.effects()));
-    }
-
-    /** Reads the snapshot at that position. Thread-safe. */
-    Image<S> decode(SnapshotReader records, LogPosition at) {
-        Sessions open = records.sessions();
-        return new Image<>(snapshots(at.format()).decode(records), open, records.effects());
+    /** The function reads the snapshot on any thread, and blocks. */
+    Function<ChunkStore, Image<S>> reader(Snapshot snapshot) {
+        int format = snapshot.position().format();
+        return chunks ->
+                shared.storage().restore(chunks, ChunkNames.of(snapshot.id()), snapshots(format));
     }
 
     /** The running digest over the applied entries. */
@@ -373,15 +351,10 @@ public final class Machine<S, C, R> {
         List<E> events = calls.decode(machine, entry, encoded);
         S after =
                 computed.map(this::own)
-                        .filter(Machine::isAdoptable)
+                        .filter(shared.storage()::isReadable)
                         .orElseGet(() -> calls.fold(machine, before, events));
         state = after;
         addChange(entry, () -> machine.definition().change(before, context, events, after));
-    }
-
-    /** After a fallback to an older snapshot, the leader's entities need a file that is gone. */
-    private static boolean isAdoptable(Object state) {
-        return !(state instanceof EntityMap entities) || entities.isReadable();
     }
 
     private void addChange(Entry entry, Supplier<Optional<R>> change) {
@@ -508,76 +481,20 @@ public final class Machine<S, C, R> {
         return replies.outcome(reply);
     }
 
-    /** See {@link ReadAhead#isLoaded}. */
-    boolean isLoaded(Payload query) {
-        return reads.isEmpty() || reads.get().isLoaded(state, query, format);
+    MachineQueries<S, C, R> queries() {
+        return queries;
     }
 
-    /** Loads the entities of the waiting queries. Another thread then calls {@code onLoaded}. */
-    void readAhead(Collection<RunQuery> waiting, Runnable onLoaded) {
-        if (reads.isEmpty() || !reads.get().needsBatch(waiting.size())) return;
-        reads.get()
-                .load(
-                        state,
-                        reads.get().ids(waiting.stream().map(RunQuery::query), format),
-                        onLoaded);
+    S state() {
+        return state;
     }
 
-    /** Runs a query on the current state. */
-    Outcome<Payload> query(Payload query) {
-        return answer(query, (now, asked) -> Optional.of(callQuery(now, asked))).orElseThrow();
+    Replies<C, R> replies() {
+        return replies;
     }
 
-    /** Calls the state machine's query handler, and propagates its exceptions. */
-    R callQuery(S now, C query) {
-        R answer =
-                stateMachine instanceof EventSourcedMachine<S, C, ?, R> machine
-                        ? machine.query(now, context(applied, stampMillis, Metadata.NONE), query)
-                        : stateMachine.query(now, query);
-        return requireNonNull(answer, "query returned null");
-    }
-
-    /** Runs a query with a custom handler; empty if the handler has no result yet. */
-    Optional<Outcome<Payload>> answer(Payload query, BiFunction<S, C, Optional<R>> handler) {
-        C decoded = reads.isEmpty() ? null : reads.get().take(query).orElse(null);
-        try {
-            if (decoded == null) decoded = codec().decodeCommand(query.toByteArray());
-        } catch (Throwable e) {
-            return Optional.of(
-                    TypeGate.unknownName(e)
-                            .filter(name -> MachineFormats.isJson(codec()))
-                            .map(
-                                    name ->
-                                            awaitingUpgrade(
-                                                    "the release that got the query does not know "
-                                                            + name
-                                                            + ": ringfence status names the nodes"
-                                                            + " to upgrade"))
-                            .orElseGet(
-                                    () ->
-                                            new Outcome.Rejected<>(
-                                                    rejection("answering a query", e))));
-        }
-        try {
-            return handler.apply(state, decoded).map(this::answer);
-        } catch (StateUnavailable e) {
-            return Optional.of(unavailable(e));
-        } catch (Throwable e) {
-            return Optional.of(new Outcome.Rejected<>(rejection("answering a query", e)));
-        }
-    }
-
-    private Outcome<Payload> answer(R result) {
-        return types().unreadableReply(result)
-                .map(Machine::awaitingUpgrade)
-                .orElseGet(() -> replies.answer(result, applied));
-    }
-
-    static Outcome<Payload> unavailable(StateUnavailable e) {
-        return new Outcome.Rejected<>(new Rejection.NotServing(e.getMessage()));
-    }
-
-    private static Outcome<Payload> awaitingUpgrade(String why) {
-        return new Outcome.Rejected<>(Rejection.Overloaded.ofUpgrade(why));
+    /** The context of a query. */
+    Context appliedContext() {
+        return context(applied, stampMillis, Metadata.NONE);
     }
 }

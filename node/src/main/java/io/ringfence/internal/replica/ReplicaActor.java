@@ -49,7 +49,6 @@ import io.ringfence.internal.message.ReplicaMessage.Wake;
 import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.internal.metrics.ReplicaMetrics;
-import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.persistence.Retention;
 import io.ringfence.persistence.journal.Compression;
 import io.ringfence.protocol.EntryId;
@@ -148,7 +147,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 new ReplicaDisk(
                         NodeDisk.of(context.getSystem()),
                         shared.group(),
-                        shared.entityFiles().map(EntityFiles::directory));
+                        shared.storage().directory());
         this.chunks = SnapshotChunks.of(context, shared, storage, disk);
         this.metrics = shared.metrics().replica();
         this.applier =

@@ -9,7 +9,8 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.ReplicaMessage;
-import io.ringfence.internal.store.EntityRepair;
+import io.ringfence.internal.state.HeapBudget;
+import io.ringfence.internal.state.SnapshotVerifier;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkStore;
@@ -103,8 +104,7 @@ final class SnapshotChunks {
                         message -> self.tell(new ReplicaMessage.Tell(message)),
                         NodeHeap.of(context.getSystem()).reading().fullBytes(),
                         room);
-        shared.entityFiles()
-                .ifPresent(files -> files.repair().attach(chunks.store::join, chunks.toRules));
+        shared.storage().attach(chunks.store::join, chunks.toRules);
         // The actor system's threads may stop before the actor gets to close the store.
         context.getSystem().getWhenTerminated().thenRun(chunks::close);
         return chunks;
@@ -176,23 +176,11 @@ final class SnapshotChunks {
                 });
     }
 
-    /** Like {@link SnapshotReader#readAll}, on a thread that may block. */
-    <T> CompletionStage<T> read(SnapshotId id, Function<SnapshotReader, T> making) {
+    /** Reads a snapshot on a thread that may block. */
+    <T> CompletionStage<T> read(Function<ChunkStore, T> reading) {
         return enqueue(
                 "reading a snapshot",
-                s ->
-                        CompletableFuture.supplyAsync(
-                                () -> SnapshotReader.readAll(s, ChunkNames.of(id), making),
-                                executor));
-    }
-
-    /** Like {@link EntityRepair#restore}, on a thread that may block. */
-    CompletionStage<EntityRepair.Restored> restore(SnapshotId id, EntityRepair repair) {
-        return enqueue(
-                "reading a snapshot",
-                s ->
-                        CompletableFuture.supplyAsync(
-                                () -> repair.restore(ChunkNames.of(id)), executor));
+                s -> CompletableFuture.supplyAsync(() -> reading.apply(s), executor));
     }
 
     /** Whether stored chunks are corrupt or missing. No other failure counts as disk damage. */

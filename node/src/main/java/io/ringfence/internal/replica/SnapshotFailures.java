@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica;
 
 import io.ringfence.SnapshotFailure;
+import io.ringfence.internal.state.SnapshotVerifier;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.StateUnavailable;

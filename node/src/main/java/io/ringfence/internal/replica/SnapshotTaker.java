@@ -5,7 +5,7 @@ import io.ringfence.SnapshotFailure;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.metrics.ReplicaMetrics;
-import io.ringfence.internal.replica.SnapshotVerifier.Coverage;
+import io.ringfence.internal.state.SnapshotVerifier.Coverage;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.snapshot.Futures;
@@ -161,10 +161,7 @@ final class SnapshotTaker {
                 fail(SnapshotFailures::unwritten, Optional.empty(), failure);
                 return;
             }
-            chunks.verify(
-                            written,
-                            meter.reading(ended::isDone),
-                            verifier -> verifier.verify(request.content()))
+            chunks.verify(written, meter.reading(ended::isDone), request.content()::verify)
                     .whenComplete((coverage, unread) -> onVerified(written, coverage, unread));
         }
 

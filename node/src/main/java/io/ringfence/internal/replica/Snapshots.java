@@ -44,7 +44,7 @@ final class Snapshots {
     /** Local chunk reads. They go through the rules, so that the snapshot is pinned meanwhile. */
     private final Map<Part, CompletableFuture<Payload>> readers = new ConcurrentHashMap<>();
 
-    /** The newest snapshot when the entity files were last told. */
+    /** The newest snapshot when the storage was last told. */
     private Optional<SnapshotId> followed = Optional.empty();
 
     private record Part(SnapshotId snapshot, int chunk) {}
@@ -77,14 +77,13 @@ final class Snapshots {
 
     /** Called after each decision, and before its actions. */
     void onPersisted(ReplicaState state) {
-        if (shared.entityFiles().isEmpty()) return;
         if (!state.snapshot().map(Snapshot::id).equals(followed)) follow(state);
     }
 
-    /** The entity files switch only to a snapshot that the journal names. */
+    /** The storage switches only to a snapshot that the journal names. */
     void follow(ReplicaState state) {
         followed = state.snapshot().map(Snapshot::id);
-        shared.entityFiles().ifPresent(files -> files.follow(followed.map(ChunkNames::of)));
+        shared.storage().follow(followed.map(ChunkNames::of));
     }
 
     /** Registers a local reader, and returns the request that fetches its chunk. */
@@ -141,8 +140,8 @@ final class Snapshots {
     /**
      * A received snapshot replaces the replica's own snapshots and log, so it is decoded first. One
      * of a later version is not decoded: the replica stores it, and its state machine halts.
-     * Neither is one with a shape for which this release is refused, nor one of entities, which
-     * stay encoded.
+     * Neither is one with a shape for which this release is refused, nor one that the storage keeps
+     * encoded.
      */
     private void check(ReplicaState state, Snapshot snapshot) {
         LogPosition at = snapshot.position();
@@ -152,7 +151,7 @@ final class Snapshots {
                         || at.format() > Feature.HIGHEST_FORMAT
                         || !shared.types().reads(at.shape());
         if (later
-                || shared.entityFiles().isPresent()
+                || !shared.storage().decodesSnapshots()
                 || state.snapshots().ids().contains(snapshot.id())) {
             chunks.check(snapshot);
             return;

@@ -4,13 +4,16 @@ import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.memory.MemoryBudget.Buffer;
 import io.ringfence.internal.message.ReplicaMessage.RunQuery;
+import io.ringfence.internal.state.ReadAhead;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.StateUnavailable;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** The queries that a replica could answer if their entities were loaded, in order. */
+/** The queries that a replica could answer if their state were loaded, in order. */
 final class WaitingQueries {
     private final Queue<RunQuery> waiting = new ArrayDeque<>();
     private final Consumer<RunQuery> answer;
@@ -43,15 +46,19 @@ final class WaitingQueries {
         while (!waiting.isEmpty() && tryAnswer(waiting.peek(), machine)) {
             bytes -= WaitingBytes.of(waiting.remove().query());
         }
-        machine.readAhead(waiting, onLoaded);
+        ReadAhead<?> reads = machine.queries().reads();
+        if (!reads.needsBatch(waiting.size())) return;
+        Stream<Payload> queries = waiting.stream().map(RunQuery::query);
+        reads.load(machine.state(), Stream.empty(), queries, machine.format(), onLoaded);
     }
 
     private boolean tryAnswer(RunQuery query, Machine<?, ?, ?> machine) {
         try {
-            if (!machine.isLoaded(query.query())) return false;
+            ReadAhead<?> reads = machine.queries().reads();
+            if (!reads.isLoaded(machine.state(), query.query(), machine.format())) return false;
             answer.accept(query);
         } catch (StateUnavailable e) {
-            LeaderReservations.respond(query, Machine.unavailable(e));
+            LeaderReservations.respond(query, MachineQueries.unavailable(e));
         }
         return true;
     }

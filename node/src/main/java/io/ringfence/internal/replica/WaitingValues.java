@@ -2,8 +2,6 @@ package io.ringfence.internal.replica;
 
 import akka.actor.typed.ActorSystem;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.entity.internal.EntityEvent;
-import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.persistence.ChunkFailure;
@@ -121,11 +119,8 @@ public record WaitingValues(
             EventSourcedMachine<?, ?, ?, ?> machine, boolean command, OutboxEvent waiting) {
         byte[] bytes = waiting.event().toByteArray();
         try {
-            if (command) {
-                machine.codec().decodeCommand(bytes);
-            } else if (machine.events().decode(bytes) instanceof EntityEvent e && e.hasEvent()) {
-                EntityMachine.in(machine).orElseThrow().kinds().ofId(e.id()).event(e.event());
-            }
+            if (command) machine.codec().decodeCommand(bytes);
+            else machine.hooks().requireReadable(machine.events().decode(bytes));
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(ExceptionText.message(e));

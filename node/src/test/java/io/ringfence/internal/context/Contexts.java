@@ -8,6 +8,8 @@ import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.internal.metrics.Traces;
+import io.ringfence.internal.state.HeapStorage;
+import io.ringfence.internal.state.StateStorage;
 import io.ringfence.protocol.Roster;
 import java.util.Optional;
 
@@ -21,7 +23,14 @@ public final class Contexts {
     /** A group that reports no release, and whose leader does not decode commands. */
     public static GroupContext of(
             Roster roster, Config config, GroupClock clock, PublishedState published) {
-        return of(roster, config, clock, published, GroupTypes.none(), LeaderDecisions.none());
+        return of(
+                roster,
+                config,
+                clock,
+                published,
+                GroupTypes.none(),
+                LeaderDecisions.none(),
+                new HeapStorage());
     }
 
     /** Such a group of one, with the default settings. */
@@ -31,11 +40,22 @@ public final class Contexts {
 
     /** A group of one that runs the state machine, with the default settings. */
     public static GroupContext of(StateMachine<?, ?, ?> machine) {
+        return of(machine, new HeapStorage());
+    }
+
+    public static GroupContext of(StateMachine<?, ?, ?> machine, StateStorage storage) {
         GroupTypes types = GroupTypes.of(machine, false);
         PublishedState published = new PublishedState();
         LeaderDecisions decisions =
                 LeaderDecisions.of(machine, types, new MachineErrors("g"), published);
-        return of(Roster.of("g", "r1"), DEFAULTS, GroupClock.system(), published, types, decisions);
+        return of(
+                Roster.of("g", "r1"),
+                DEFAULTS,
+                GroupClock.system(),
+                published,
+                types,
+                decisions,
+                storage);
     }
 
     private static GroupContext of(
@@ -44,7 +64,8 @@ public final class Contexts {
             GroupClock clock,
             PublishedState published,
             GroupTypes types,
-            LeaderDecisions decisions) {
+            LeaderDecisions decisions,
+            StateStorage storage) {
         SettingsTree tree = SettingsTree.of(config);
         return new GroupContext(
                 roster,
@@ -60,6 +81,6 @@ public final class Contexts {
                 new MemoryBudget(tree.budgetBytes(), () -> 1),
                 false,
                 Optional.empty(),
-                Optional.empty());
+                storage);
     }
 }

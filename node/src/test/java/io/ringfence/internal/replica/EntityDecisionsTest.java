@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.entities.Shop;
-import io.ringfence.entity.internal.EntityEvent;
-import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
-import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.internal.context.Contexts;
+import io.ringfence.internal.entity.EntityEvent;
+import io.ringfence.internal.entity.EntityMachine;
+import io.ringfence.internal.entity.EntityStorage;
+import io.ringfence.internal.entity.store.EntityDirectory;
+import io.ringfence.internal.entity.store.EntityFiles;
+import io.ringfence.internal.entity.store.EntityMap;
 import io.ringfence.internal.metrics.GroupMetrics;
-import io.ringfence.internal.store.EntityDirectory;
-import io.ringfence.internal.store.EntityFiles;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
@@ -41,15 +42,15 @@ class EntityDecisionsTest {
     private final EventSourcedMachine<EntityMap, Object, EntityEvent, EntityReply> shop =
             new EventSourcedMachine<>(
                     EntityMachine.of(List.of(new Shop.Stock(), new Shop.Order())));
-    private final EventDecider<EntityMap, Object> decider =
-            new EventDecider<>(shop, 1_000, GroupMetrics.none().replica(), Contexts.of(shop), 0);
+    private EventDecider<EntityMap, Object> decider;
     private EntityMap withoutFile;
 
     @BeforeEach
     void loseTheFile(@TempDir Path empty) {
-        withoutFile =
-                EntityMap.over(
-                        new EntityFiles(new EntityDirectory(empty), () -> 0, Runnable::run), 1);
+        var files = new EntityFiles(new EntityDirectory(empty), () -> 0, Runnable::run);
+        var shared = Contexts.of(shop, new EntityStorage(files));
+        decider = new EventDecider<>(shop, 1_000, GroupMetrics.none().replica(), shared, 0);
+        withoutFile = EntityMap.over(files, 1);
     }
 
     private Payload encoded(Object request) {
@@ -74,9 +75,11 @@ class EntityDecisionsTest {
         var machine = new MachineDriver<>(shop, FORMAT).machine();
 
         var outcome =
-                machine.answer(
-                        encoded(new EntityQuery.Read("stock/tea")),
-                        (state, query) -> Optional.of(machine.callQuery(withoutFile, query)));
+                machine.queries()
+                        .answer(
+                                encoded(new EntityQuery.Read("stock/tea")),
+                                (state, query) ->
+                                        Optional.of(machine.queries().call(withoutFile, query)));
 
         assertThat(((Outcome.Rejected<Payload>) outcome.orElseThrow()).rejection())
                 .isInstanceOf(Rejection.NotServing.class);

@@ -214,8 +214,8 @@ class MachineFailuresTest {
     void aQueryThatThrowsIsRejected(Throwable thrown) {
         for (String method : List.of("decodeCommand", "query", "encodeReply")) {
             faults.throwIn(method, thrown);
-            failure(commands.machine().query(Payload.utf8("get")));
-            failure(events.machine().query(Payload.utf8("get")));
+            failure(commands.machine().queries().query(Payload.utf8("get")));
+            failure(events.machine().queries().query(Payload.utf8("get")));
             faults.clear();
         }
     }
@@ -224,7 +224,7 @@ class MachineFailuresTest {
     @ValueSource(strings = {"query", "encodeReply"})
     void aQueryWithoutAnAnswerIsRejected(String method) {
         faults.returnNullFrom(method);
-        assertThat(failure(commands.machine().query(Payload.utf8("get"))))
+        assertThat(failure(commands.machine().queries().query(Payload.utf8("get"))))
                 .contains(method + " returned null");
     }
 
@@ -288,7 +288,7 @@ class MachineFailuresTest {
                     List.of(
                             failure(events.apply(refused)),
                             failure(commands.submit("5")),
-                            failure(commands.machine().query(Payload.EMPTY)),
+                            failure(commands.machine().queries().query(Payload.EMPTY)),
                             failure(decidedWith(events, () -> faults.throwIn("decode", thrown))));
             for (String text : texts) {
                 assertThat(text).hasSizeLessThanOrEqualTo(1_000).contains("🍵... (");

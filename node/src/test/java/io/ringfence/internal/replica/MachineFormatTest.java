@@ -99,7 +99,7 @@ class MachineFormatTest {
                         List.of(
                                 reply,
                                 ((Remembered.Kept) group.remembered(1)).reply(),
-                                result(machine.query(query)),
+                                result(machine.queries().query(query)),
                                 WatchFormat.changes(result(changes)).changes().get(0).what(),
                                 decided.events().get(0),
                                 decided.reply(),

@@ -8,6 +8,7 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.internal.metrics.GroupMetrics;
+import io.ringfence.internal.state.StateStorage;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
@@ -147,7 +148,8 @@ class MachineStepsTest {
     void queriesAndTimersSeeBothTimes() {
         submit("timer");
         step(DAY_MILLIS);
-        assertThat(machine.query(json("")).orElseThrow()).isEqualTo(json("86401000 1000"));
+        assertThat(machine.queries().query(json("")).orElseThrow())
+                .isEqualTo(json("86401000 1000"));
         Entry fired =
                 ((DecidingState<?>) leader)
                         .fire(EntryId.of(1, 5), nowMillis + 7, 1, growth -> Optional.empty())
@@ -170,7 +172,8 @@ class MachineStepsTest {
                         1);
         machine =
                 machine.at(
-                        new Machine.Image<>(content.state(), content.sessions(), content.effects()),
+                        new StateStorage.Image<>(
+                                content.state(), content.sessions(), content.effects()),
                         snapshot);
         leader = speculativeState();
         assertThat(submit("x").orElseThrow()).isEqualTo(json("86401000 1000"));

@@ -62,7 +62,7 @@ class MachineTest {
     void anExceptionIsTheCommandsResult() {
         apply(entry(1, 1, "7"));
         assertThat(apply(entry(1, 2, "x"))).isEqualTo(failed("For input string: \"x\""));
-        assertThat(machine.query(Payload.utf8("get")))
+        assertThat(machine.queries().query(Payload.utf8("get")))
                 .isEqualTo(new Outcome.Done<>(Payload.utf8("7"), EntryId.of(1, 2)));
     }
 
@@ -75,20 +75,20 @@ class MachineTest {
     @Test
     void anOversizedReplyIsNotARejectionBecauseTheCommandIsApplied() {
         assertThat(apply(entry(1, 1, "1234"))).isInstanceOf(Outcome.Unknown.class);
-        assertThat(machine.query(Payload.utf8("get")))
+        assertThat(machine.queries().query(Payload.utf8("get")))
                 .isEqualTo(failed("the answer of 4 bytes is larger than a reply may be, 3"));
     }
 
     @Test
     void aQueryOnWhichTheMachineThrowsFails() {
-        assertThat(machine.query(Payload.utf8("x"))).isEqualTo(failed("no query: x"));
+        assertThat(machine.queries().query(Payload.utf8("x"))).isEqualTo(failed("no query: x"));
     }
 
     @Test
     void aNewInstanceIsBeforeTheFirstEntry() {
         apply(entry(1, 1, "7"));
         assertThat(machine.reset().applied()).isEqualTo(EntryId.ZERO);
-        assertThat(machine.reset().query(Payload.utf8("get")))
+        assertThat(machine.reset().queries().query(Payload.utf8("get")))
                 .isEqualTo(new Outcome.Done<>(Payload.utf8("0"), EntryId.ZERO));
     }
 
@@ -108,7 +108,7 @@ class MachineTest {
     }
 
     private Outcome<Payload> get() {
-        return machine.query(Payload.utf8("get"));
+        return machine.queries().query(Payload.utf8("get"));
     }
 
     @Test

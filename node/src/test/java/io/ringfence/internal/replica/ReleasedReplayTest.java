@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringfence.Disk;
 import io.ringfence.ReplayRecorder;
 import io.ringfence.api.StateMachine;
+import io.ringfence.internal.state.StateStorage;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.MemoryChunks;
 import io.ringfence.persistence.RingfenceSerializer;
 import io.ringfence.persistence.snapshot.RecordChunker;
-import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Entry;
@@ -60,11 +60,7 @@ class ReleasedReplayTest {
         replay(empty.reset(), snapshots);
         for (int i = 0; i < snapshots.size(); i++) {
             Snapshot from = snapshots.get(i);
-            Machine.Image<S> image =
-                    SnapshotReader.readAll(
-                            chunks,
-                            ChunkNames.of(from.id()),
-                            records -> empty.decode(records, from.position()));
+            StateStorage.Image<S> image = empty.reader(from).apply(chunks);
             replay(empty.at(image, from), snapshots.subList(i, snapshots.size()));
         }
     }

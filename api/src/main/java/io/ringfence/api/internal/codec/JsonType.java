@@ -349,7 +349,7 @@ public final class JsonType<T> {
     int shape() {
         String format =
                 first ? "" : "format " + Feature.ORDERED_JSON.format() + mappers.moduleNames();
-        return new JsonShape(mapper().getSerializationConfig(), format).of(type());
+        return new TypeHash(mapper().getSerializationConfig(), format).of(type());
     }
 
     @Override

@@ -1,6 +1,11 @@
 /**
- * Internal: the default JSON codecs, and the checks that a value is read back as it was written.
- * {@code JsonFormat}, {@code Difference} and {@code TypeCheck} apply to all codecs, and load
- * Jackson only for JSON codecs.
+ * Internal: the default codecs, which load Jackson only when a state machine uses JSON.
+ *
+ * <ul>
+ *   <li>JSON: {@code JsonCommands}, {@code JsonEvents} and {@code JsonSnapshots} use a {@code
+ *       JsonType} in a {@code JsonFormat}. {@code ValueModule} installs the readers and writers.
+ *   <li>Releases: {@code ReleaseTypes}, {@code ShapeWalk}, {@code TypeGate}, {@code MissingFields}.
+ *   <li>Kotlin: the classes whose names start with {@code Kotlin}.
+ * </ul>
  */
 package io.ringfence.api.internal.codec;

@@ -1,0 +1,50 @@
+package io.ringfence.api.internal;
+
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EncodedDecision;
+import java.util.Optional;
+
+/**
+ * The steps in which an adapter, such as that of entities, knows more than its events and commands
+ * show. The defaults are for a user's own event-sourced state machine.
+ */
+public interface MachineHooks<C> {
+    /** False if the adapter overrides {@code onTimer}, but nothing behind it does. */
+    default boolean mayHaveTimers() {
+        return true;
+    }
+
+    /** Empty if any partition may answer the query. */
+    default Optional<String> keyOfQuery(C query) {
+        return Optional.empty();
+    }
+
+    /** What a decision throws if the key function has rejected one of its messages. */
+    default RuntimeException unsendable(IllegalArgumentException cause) {
+        return cause;
+    }
+
+    /** Replaces a decision that is too large with a shorter one, or with a rejection of its own. */
+    default <S> Optional<EncodedDecision<S>> tooLarge(
+            S before, EncodedDecision<S> decided, int bytesMax, int format) {
+        return Optional.empty();
+    }
+
+    /** What the inspector shows of a command whose decision has no events. */
+    default String nameWithoutEvents(String type, C command) {
+        return type;
+    }
+
+    /** What an outbox holds of an encoded event. Equal on all replicas. */
+    default Payload published(Payload event, int format) {
+        return event;
+    }
+
+    /** Whether an event contains the resulting state, whose types must then be readable too. */
+    default boolean logsStates() {
+        return false;
+    }
+
+    /** Throws if the decoded event contains a value that this release cannot decode. */
+    default void requireReadable(Object event) {}
+}

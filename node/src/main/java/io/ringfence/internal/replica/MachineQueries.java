@@ -1,0 +1,75 @@
+package io.ringfence.internal.replica;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.TypeGate;
+import io.ringfence.internal.state.ReadAhead;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.StateUnavailable;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/** Answers queries from the current state of a {@link Machine}. */
+record MachineQueries<S, C, R>(Machine<S, C, R> machine, ReadAhead<C> reads) {
+    private static final String ANSWERING = "answering a query";
+
+    Outcome<Payload> query(Payload query) {
+        return answer(query, (now, asked) -> Optional.of(call(now, asked))).orElseThrow();
+    }
+
+    /** Calls the state machine's query handler, and propagates its exceptions. */
+    R call(S now, C query) {
+        R answer =
+                machine.stateMachine() instanceof EventSourcedMachine<S, C, ?, R> sourced
+                        ? sourced.query(now, machine.appliedContext(), query)
+                        : machine.stateMachine().query(now, query);
+        return requireNonNull(answer, "query returned null");
+    }
+
+    /** Runs a query with a custom handler; empty if the handler has no result yet. */
+    Optional<Outcome<Payload>> answer(Payload query, BiFunction<S, C, Optional<R>> handler) {
+        C decoded = reads.take(query).orElse(null);
+        try {
+            if (decoded == null) decoded = machine.codec().decodeCommand(query.toByteArray());
+        } catch (Throwable e) {
+            return Optional.of(undecodable(e));
+        }
+        try {
+            return handler.apply(machine.state(), decoded).map(this::answer);
+        } catch (StateUnavailable e) {
+            return Optional.of(unavailable(e));
+        } catch (Throwable e) {
+            return Optional.of(new Outcome.Rejected<>(machine.rejection(ANSWERING, e)));
+        }
+    }
+
+    private Outcome<Payload> undecodable(Throwable e) {
+        Optional<String> name = TypeGate.unknownName(e);
+        if (name.isEmpty() || !MachineFormats.isJson(machine.codec())) {
+            return new Outcome.Rejected<>(machine.rejection(ANSWERING, e));
+        }
+        return awaitingUpgrade(
+                "the release that got the query does not know "
+                        + name.get()
+                        + ": ringfence status names the nodes to upgrade");
+    }
+
+    private Outcome<Payload> answer(R result) {
+        return machine.types()
+                .unreadableReply(result)
+                .map(MachineQueries::awaitingUpgrade)
+                .orElseGet(() -> machine.replies().answer(result, machine.applied()));
+    }
+
+    static Outcome<Payload> unavailable(StateUnavailable e) {
+        return new Outcome.Rejected<>(new Rejection.NotServing(e.getMessage()));
+    }
+
+    private static Outcome<Payload> awaitingUpgrade(String why) {
+        return new Outcome.Rejected<>(Rejection.Overloaded.ofUpgrade(why));
+    }
+}

@@ -1,0 +1,43 @@
+package io.ringfence.internal.state;
+
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.persistence.ChunkStore;
+import io.ringfence.persistence.ChunkedSnapshot;
+import io.ringfence.persistence.snapshot.SnapshotReader;
+import io.ringfence.protocol.log.Growth;
+import io.ringfence.protocol.session.Sessions;
+
+/** Keeps the whole state in the heap, as the state machine's own objects. */
+public final class HeapStorage implements StateStorage {
+    @Override
+    public <S> S empty(StateMachine<S, ?, ?> machine) {
+        return machine.empty();
+    }
+
+    @Override
+    public <S> Image<S> restore(ChunkStore chunks, ChunkedSnapshot id, SnapshotCodec<S> codec) {
+        return SnapshotReader.readAll(chunks, id, records -> decode(records, codec));
+    }
+
+    private static <S> Image<S> decode(SnapshotReader records, SnapshotCodec<S> codec) {
+        Sessions open = records.sessions();
+        return new Image<>(codec.decode(records), open, records.effects());
+    }
+
+    @Override
+    public <S> SnapshotVerifier.Coverage verify(
+            SnapshotVerifier written, Image<S> content, SnapshotCodec<S> codec) {
+        return written.verify(content, codec);
+    }
+
+    @Override
+    public boolean decodesSnapshots() {
+        return true;
+    }
+
+    @Override
+    public Growth growth(Object before, Object after) {
+        return StateComparison.of(before, after);
+    }
+}
