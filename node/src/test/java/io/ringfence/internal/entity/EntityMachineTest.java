@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
+import io.ringfence.api.Effects;
+import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityReply;
@@ -181,6 +183,40 @@ class EntityMachineTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> decide("ab", notes.delete().schedule("t", LATER).reply(0)))
                 .withMessageContaining("cannot schedule");
+    }
+
+    @Test
+    void aDeletionIsNoMessage() {
+        Effects effects = notes.delete().send(new Ping("a"));
+
+        assertThat(effects.deletesEntity()).isTrue();
+        assertThat(effects.messages()).containsExactly(new Ping("a"));
+        assertThat(effects).isNotEqualTo(notes.send(new Ping("a")));
+    }
+
+    @Test
+    void anotherStateMachineCannotDeleteAnEntity() {
+        class Deleting implements EventSourced<Long, Long, Long, Long> {
+            @Override
+            public Long empty() {
+                return 0L;
+            }
+
+            @Override
+            public Decision<Long, Long> decide(Long state, Context context, Long command) {
+                return notes.delete().reply(state);
+            }
+
+            @Override
+            public Long apply(Long state, Long event) {
+                return event;
+            }
+        }
+        var other = new EventSourcedMachine<>(new Deleting());
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> other.decide(0L, NOW, 1L, other.guard(false)))
+                .withMessageContaining("only the decision of an entity can delete it");
     }
 
     @Test
