@@ -13,9 +13,7 @@ import java.util.Map;
 
 /**
  * What the annotation {@code kotlin.Metadata} says about a class (ADR 0073). The numbers are those
- * of the fields and flags in the compiler's {@code metadata.proto}. No version is refused, because
- * the version rises with each release of Kotlin, whether or not the format changes. Metadata is
- * refused if it lacks what every known compiler writes by default.
+ * of the fields and flags in the compiler's {@code metadata.proto}.
  *
  * @param parameters of the primary constructor
  * @param descriptor of the primary constructor, such as {@code (II)V}; empty if there is none
@@ -23,7 +21,6 @@ import java.util.Map;
  */
 public record KotlinMetadata(
         List<Parameter> parameters, String descriptor, Map<String, Property> properties) {
-    private static final int CLASS_NAME = 3;
     private static final int CLASS_CONSTRUCTOR = 8;
     private static final int CLASS_PROPERTY = 10;
     private static final int CONSTRUCTOR_PARAMETER = 2;
@@ -48,7 +45,7 @@ public record KotlinMetadata(
                     for (Annotation each : type.getDeclaredAnnotations()) {
                         if (!each.annotationType().getName().equals("kotlin.Metadata")) continue;
                         try {
-                            return read(each);
+                            return decode(each);
                         } catch (IOException | ReflectiveOperationException e) {
                             throw new IllegalArgumentException(
                                     "cannot read Kotlin's metadata of " + type.getName(), e);
@@ -71,24 +68,18 @@ public record KotlinMetadata(
         return ALL.get(type);
     }
 
-    private static KotlinMetadata read(Annotation metadata)
+    private static KotlinMetadata decode(Annotation metadata)
             throws IOException, ReflectiveOperationException {
         Class<?> type = metadata.annotationType();
         String data = String.join("", (String[]) type.getMethod("d1").invoke(metadata));
         String[] names = (String[]) type.getMethod("d2").invoke(metadata);
-        // Files and lambdas are of other kinds.
-        return type.getMethod("k").invoke(metadata).equals(1) ? decode(data, names) : null;
-    }
-
-    static KotlinMetadata decode(String data, String[] names) throws IOException {
-        // The first character marks one byte per character.
-        if (!data.startsWith("\0")) throw new IOException("the encoding is unknown");
+        // Files and lambdas are of other kinds. The first character marks one byte per character.
+        if (!type.getMethod("k").invoke(metadata).equals(1) || !data.startsWith("\0")) return null;
         CodedInputStream in =
                 CodedInputStream.newInstance(
                         data.substring(1).getBytes(StandardCharsets.ISO_8859_1));
         in.skipRawBytes(in.readRawVarint32());
         UnknownFieldSet declared = UnknownFieldSet.parseFrom(in);
-        if (!declared.hasField(CLASS_NAME)) throw new IOException("the class has no name");
         List<Parameter> parameters = new ArrayList<>();
         String descriptor = "";
         for (UnknownFieldSet constructor : messages(declared, CLASS_CONSTRUCTOR)) {
@@ -110,7 +101,6 @@ public record KotlinMetadata(
         Map<String, Property> properties = new HashMap<>();
         for (UnknownFieldSet each : messages(declared, CLASS_PROPERTY)) {
             if (each.hasField(PROPERTY_RECEIVER)) continue;
-            if (!each.hasField(TYPE)) throw new IOException("a property has no type");
             for (UnknownFieldSet type : messages(each, TYPE)) {
                 boolean named = type.hasField(TYPE_CLASS) && !type.hasField(TYPE_PLATFORM_BOUND);
                 properties.put(
