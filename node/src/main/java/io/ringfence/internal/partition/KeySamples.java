@@ -94,17 +94,17 @@ final class KeySamples {
                         .findTypeParameters(EventSourced.class)[1]
                         .getRawClass();
         SortedMap<String, String> keys = new TreeMap<>();
+        Optional<MachineOfKinds<?, ?, ?, ?>> entities = MachineOfKinds.in(machine);
         List<Class<?>> declared =
-                machine.definition() instanceof MachineOfKinds<?, ?, ?, ?> entities
-                        ? entities.kindTypes().values().stream()
+                entities.isPresent()
+                        ? entities.get().kindTypes().values().stream()
                                 .flatMap(
                                         each -> kinds(each.classOf(ReleaseTypes.COMMANDS)).stream())
                                 .toList()
                         : kinds(commands);
         for (Class<?> kind : declared) {
             for (UnaryOperator<String> text : TEXTS) {
-                if (new KeySamples(text, MachineOfKinds.in(machine).isPresent())
-                        .addTo(keys, machine, kind)) break;
+                if (new KeySamples(text, entities.isPresent()).addTo(keys, machine, kind)) break;
             }
         }
         return keys;

@@ -63,8 +63,9 @@ final class LeaderReservations<S, C, R> {
 
     /** The outcome of a query; empty if it has to wait for a larger reservation. */
     Optional<Outcome<Payload>> answer(ReplicaMessage.RunQuery query, Machine<S, C, R> machine) {
-        if (query.clockMillis().isEmpty())
+        if (query.clockMillis().isEmpty()) {
             return Optional.of(machine.queries().query(query.query()));
+        }
         long clockMillis = query.clockMillis().getAsLong();
         long steadyMillis = clockMillis - query.stepsMillis();
         Optional<Outcome<Payload>> answer =

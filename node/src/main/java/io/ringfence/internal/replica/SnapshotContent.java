@@ -2,7 +2,6 @@ package io.ringfence.internal.replica;
 
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.internal.context.GroupTypes;
-import io.ringfence.internal.state.HeapStorage;
 import io.ringfence.internal.state.SnapshotVerifier;
 import io.ringfence.internal.state.StateStorage;
 import io.ringfence.persistence.snapshot.SnapshotRecords;
@@ -24,15 +23,6 @@ record SnapshotContent<S>(
         int version,
         GroupTypes types,
         StateStorage storage) {
-    SnapshotContent(
-            S state,
-            Sessions sessions,
-            PendingEffects effects,
-            SnapshotCodec<S> codec,
-            int version) {
-        this(state, sessions, effects, codec, version, GroupTypes.none(), new HeapStorage());
-    }
-
     SnapshotVerifier.Coverage verify(SnapshotVerifier written) {
         return storage.verify(written, new StateStorage.Image<>(state, sessions, effects), codec);
     }

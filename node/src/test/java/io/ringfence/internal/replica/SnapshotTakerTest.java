@@ -9,8 +9,10 @@ import com.typesafe.config.ConfigFactory;
 import io.ringfence.Disk;
 import io.ringfence.TestNode;
 import io.ringfence.api.SnapshotCodec;
+import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.metrics.GroupMetrics;
+import io.ringfence.internal.state.HeapStorage;
 import io.ringfence.persistence.MemoryChunks;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.Digest;
@@ -91,9 +93,20 @@ class SnapshotTakerTest {
         kit.shutdownTestKit();
     }
 
+    private static SnapshotContent<Byte> content(SnapshotCodec<Byte> codec) {
+        return new SnapshotContent<>(
+                (byte) 7,
+                Sessions.NONE,
+                PendingEffects.NONE,
+                codec,
+                0,
+                GroupTypes.none(),
+                new HeapStorage());
+    }
+
     private <T extends ReplicaMessage> T take(Throwing codec, Class<T> result) {
         LogPosition at = new LogPosition(EntryId.of(1, 1), 0, 0, List.of());
-        var content = new SnapshotContent<>((byte) 7, Sessions.NONE, PendingEffects.NONE, codec, 0);
+        var content = content(codec);
         taker.take(new SnapshotTaker.Request(1, at, Digest.NONE, content));
         return replica.expectMessageClass(result, TestNode.TIMEOUT);
     }
@@ -135,13 +148,7 @@ class SnapshotTakerTest {
 
     @Test
     void aMarkersSnapshotThatWaitsIsNotReplacedByALaterPosition() {
-        var content =
-                new SnapshotContent<>(
-                        (byte) 7,
-                        Sessions.NONE,
-                        PendingEffects.NONE,
-                        new Throwing(Step.NONE, null),
-                        0);
+        var content = content(new Throwing(Step.NONE, null));
         taker.hold();
         taker.mark(EntryId.of(1, 3));
         for (int index = 2; index <= 4; index++) {
@@ -178,13 +185,7 @@ class SnapshotTakerTest {
                 };
         LogPosition at = new LogPosition(EntryId.of(1, 1), 0, 0, List.of());
         taker.hold();
-        taker.take(
-                new SnapshotTaker.Request(
-                        1,
-                        at,
-                        Digest.NONE,
-                        new SnapshotContent<>(
-                                (byte) 7, Sessions.NONE, PendingEffects.NONE, codec, 0)));
+        taker.take(new SnapshotTaker.Request(1, at, Digest.NONE, content(codec)));
         assertThat(started).isFalse();
         taker.release();
         assertThat(started).isTrue();
