@@ -50,6 +50,7 @@ public final class Seats
         }
     }
 
+    /** The first release stored this record. In a new service, make the events a sealed type. */
     public record Changed(String id, Seat seat) {}
 
     /** The seats that are not free. As a reply or a change, the seats that it is about. */

@@ -90,8 +90,6 @@ class DocumentedCodeTest {
             import java.util.function.Function;
             import org.junit.jupiter.api.Test;
             import org.junit.jupiter.api.io.TempDir;
-            import org.pcollections.HashTreePMap;
-            import org.pcollections.PMap;
             """;
 
     /** What statements stand in, with what the text before them explains. */

@@ -2,9 +2,8 @@ package bank.partitioned;
 
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
+import io.ringfence.api.HashTrieMap;
 import io.ringfence.api.Partitioned;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 
 /**
  * Bank accounts, split by their names. A transfer debits one account, and sends a credit to the
@@ -58,7 +57,7 @@ public final class Accounts
     }
 
     /** The accounts of one partition. */
-    public record Book(PMap<String, Sum> accounts, Sum total) {
+    public record Book(HashTrieMap<String, Sum> accounts, Sum total) {
         Book plus(String account, Sum change) {
             return new Book(
                     accounts.plus(account, accounts.getOrDefault(account, Sum.ZERO).plus(change)),
@@ -78,7 +77,7 @@ public final class Accounts
 
     @Override
     public Book empty() {
-        return new Book(HashTreePMap.empty(), Sum.ZERO);
+        return new Book(HashTrieMap.empty(), Sum.ZERO);
     }
 
     @Override
