@@ -7,6 +7,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.memory.Heap;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.state.HeapBudget;
@@ -166,7 +167,7 @@ final class SnapshotChunks {
                             new SnapshotVerifier(
                                     () -> SnapshotReader.of(s, snapshot),
                                     snapshot.bytes(),
-                                    () -> HeapBudget.now(fullBytes),
+                                    this::heapBudget,
                                     () -> closed || cancelled.getAsBoolean());
                     return withRetries(
                             "reading a snapshot back",
@@ -174,6 +175,11 @@ final class SnapshotChunks {
                                     CompletableFuture.supplyAsync(
                                             () -> check.apply(verifier), executor));
                 });
+    }
+
+    private HeapBudget heapBudget() {
+        Heap heap = Heap.ofThisJvm();
+        return new HeapBudget(heap.maxBytes(), fullBytes, heap.usedBytes(), false);
     }
 
     /** Reads a snapshot on a thread that may block. */

@@ -1,7 +1,6 @@
 package io.ringfence.internal.state;
 
 import com.sun.management.ThreadMXBean;
-import io.ringfence.internal.memory.Heap;
 import java.lang.management.ManagementFactory;
 import java.util.Iterator;
 import java.util.function.Consumer;
@@ -34,11 +33,6 @@ public record HeapBudget(long maxBytes, long fullBytes, long usedBytes, boolean 
         Exhausted() {
             super("the heap has no room to decode the next record");
         }
-    }
-
-    public static HeapBudget now(long fullBytes) {
-        Heap heap = Heap.ofThisJvm();
-        return new HeapBudget(heap.maxBytes(), fullBytes, heap.usedBytes(), false);
     }
 
     /** For a second copy of a state that is in the heap. */
