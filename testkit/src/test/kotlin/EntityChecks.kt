@@ -3,7 +3,7 @@ package shop
 import io.ringfence.*
 import io.ringfence.api.*
 import io.ringfence.entity.Entity
-import io.ringfence.internal.entity.EntityMachine
+import io.ringfence.entity.internal.EntityMachine
 import io.ringfence.outbox.*
 import io.ringfence.protocol.TypeShape
 import io.ringfence.protocol.types.TypeComparison

@@ -5,7 +5,7 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.Entity;
-import io.ringfence.internal.entity.EntityMachine;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.protocol.Roster;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.internal.entity.EntityMachine;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.Partition;
-import io.ringfence.internal.entity.store.EntityDirectory;
+import io.ringfence.entity.internal.store.EntityDirectory;
 import io.ringfence.internal.partition.RestoredGroups;
 import io.ringfence.internal.partition.StoredPartitions;
 import io.ringfence.internal.partition.StoredTable;

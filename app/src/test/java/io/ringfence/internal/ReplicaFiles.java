@@ -1,8 +1,8 @@
 package io.ringfence.internal;
 
 import io.ringfence.GroupHandle;
-import io.ringfence.internal.entity.EntityStorage;
-import io.ringfence.internal.entity.store.EntityFiles;
+import io.ringfence.entity.internal.EntityStorage;
+import io.ringfence.entity.internal.store.EntityFiles;
 
 /** Lets a test reach the entity files of a running replica. */
 public final class ReplicaFiles {

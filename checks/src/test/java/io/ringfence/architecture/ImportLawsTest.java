@@ -37,7 +37,12 @@ class ImportLawsTest {
     private static final DescribedPredicate<JavaClass> RULES =
             CORE.and(resideInAPackage("io.ringfence.protocol.."));
     private static final DescribedPredicate<JavaClass> SHELLS =
-            inModule("node").and(resideInAnyPackage("io.ringfence", "io.ringfence.internal.."));
+            inModule("node")
+                    .and(
+                            resideInAnyPackage(
+                                    "io.ringfence",
+                                    "io.ringfence.internal..",
+                                    "io.ringfence.entity.."));
     private static final DescribedPredicate<JavaClass> PERSISTENCE =
             resideInAPackage("io.ringfence.persistence..");
 

@@ -1,6 +1,6 @@
 package io.ringfence.outbox;
 
-import io.ringfence.internal.entity.EntityEvent;
+import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.protocol.effects.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;

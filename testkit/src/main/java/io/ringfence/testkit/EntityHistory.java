@@ -2,11 +2,11 @@ package io.ringfence.testkit;
 
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.codec.JsonEvents;
+import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.Kind;
-import io.ringfence.internal.entity.EntityEvent;
-import io.ringfence.internal.entity.EntityMachine;
-import io.ringfence.internal.entity.StoredEntity;
+import io.ringfence.entity.internal.StoredEntity;
 import io.ringfence.protocol.types.TypeGraph;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

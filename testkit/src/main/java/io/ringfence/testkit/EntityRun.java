@@ -1,13 +1,13 @@
 package io.ringfence.testkit;
 
 import io.ringfence.entity.Entity;
+import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
-import io.ringfence.internal.entity.EntityEvent;
-import io.ringfence.internal.entity.EntityMachine;
-import io.ringfence.internal.entity.StoredEntity;
-import io.ringfence.internal.entity.store.EntityMap;
+import io.ringfence.entity.internal.StoredEntity;
+import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.outbox.EntityOutbox;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.TypeCheck;
 import io.ringfence.entity.Entity;
-import io.ringfence.internal.entity.EntityMachine;
+import io.ringfence.entity.internal.EntityMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.entity.Entity;
-import io.ringfence.internal.entity.EntityMachine;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;

@@ -4,7 +4,7 @@ import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine.EncodingFailure;
 import io.ringfence.api.internal.values.ReadBackFailure;
 import io.ringfence.entity.internal.EntityIds;
-import io.ringfence.internal.entity.EntityMachine;
+import io.ringfence.entity.internal.EntityMachine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

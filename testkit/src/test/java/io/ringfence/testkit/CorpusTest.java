@@ -9,7 +9,7 @@ import io.ringfence.api.internal.codec.JsonEvents;
 import io.ringfence.api.internal.codec.JsonType;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
-import io.ringfence.internal.entity.EntityMachine;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.types.TypeComparison;

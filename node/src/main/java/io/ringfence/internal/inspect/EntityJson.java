@@ -1,10 +1,10 @@
 package io.ringfence.internal.inspect;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.EntityReply;
-import io.ringfence.internal.entity.EntityEvent;
-import io.ringfence.internal.entity.EntityMachine;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Envelope;

@@ -11,7 +11,7 @@ import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.internal.EntityIds;
-import io.ringfence.internal.entity.EntityMachine;
+import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;

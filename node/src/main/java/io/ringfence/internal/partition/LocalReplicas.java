@@ -9,7 +9,7 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
-import io.ringfence.internal.entity.store.EntityDirectory;
+import io.ringfence.entity.internal.store.EntityDirectory;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.persistence.Journal;

@@ -6,7 +6,7 @@ import io.ringfence.app.StoppedNode;
 import io.ringfence.app.command.Console;
 import io.ringfence.app.command.internal.FrozenBackup;
 import io.ringfence.app.command.support.BackupSet;
-import io.ringfence.internal.entity.store.EntityDirectory;
+import io.ringfence.entity.internal.store.EntityDirectory;
 import io.ringfence.internal.partition.RestoreMark;
 import io.ringfence.internal.partition.RestoredGroups;
 import io.ringfence.internal.partition.StoredPartitions;

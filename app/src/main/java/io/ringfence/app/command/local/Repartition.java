@@ -6,7 +6,7 @@ import io.ringfence.app.command.Console;
 import io.ringfence.app.command.internal.FrozenBackup;
 import io.ringfence.app.command.support.BackupSet;
 import io.ringfence.entity.internal.EntityIds;
-import io.ringfence.internal.entity.store.EntityMerge;
+import io.ringfence.entity.internal.store.EntityMerge;
 import io.ringfence.persistence.BackupHeader;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.snapshot.BackupRecords;

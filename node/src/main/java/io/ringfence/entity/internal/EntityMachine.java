@@ -1,0 +1,281 @@
+package io.ringfence.entity.internal;
+
+import io.ringfence.api.Codec;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.EventCodec;
+import io.ringfence.api.SnapshotCodec;
+import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.EventSourcedMachine.EncodingFailure;
+import io.ringfence.api.internal.MachineOfKinds;
+import io.ringfence.api.internal.codec.KindTypes;
+import io.ringfence.api.internal.codec.MissingFields;
+import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.entity.internal.store.EntitySnapshots;
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.format.Feature;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Several kinds of entity as one partitioned state machine. Its commands are those of the kinds, or
+ * an {@link EntityQuery}, and its keys are {@link EntityIds}.
+ */
+public final class EntityMachine
+        implements MachineOfKinds<EntityMap, Object, EntityEvent, EntityReply> {
+    private final Kinds kinds;
+    private final boolean logsAllEvents;
+
+    private EntityMachine(Kinds kinds, boolean logsAllEvents) {
+        this.kinds = kinds;
+        this.logsAllEvents = logsAllEvents;
+    }
+
+    /** Throws {@link IllegalArgumentException} if the kinds cannot share a group. */
+    public static EntityMachine of(List<? extends Entity<?, ?, ?, ?>> kinds) {
+        return new EntityMachine(Kinds.of(kinds), true);
+    }
+
+    /** Empty unless the state machine is that of a group of entities. */
+    public static Optional<EntityMachine> in(StateMachine<?, ?, ?> machine) {
+        return MachineOfKinds.in(machine).map(EntityMachine.class::cast);
+    }
+
+    /**
+     * An equal state machine for a node without an inspector, which alone reads the other events.
+     */
+    public EntityMachine loggingOnlyPublishedEvents() {
+        return new EntityMachine(kinds, false);
+    }
+
+    public Kinds kinds() {
+        return kinds;
+    }
+
+    @Override
+    public String key(Object command) {
+        return kinds.key(command);
+    }
+
+    @Override
+    public EntityMap empty() {
+        return EntityMap.empty();
+    }
+
+    @Override
+    public Decision<EntityEvent, EntityReply> decide(
+            EntityMap entities, Context context, Object command) {
+        if (command instanceof Awaited awaited) return decideAwaited(entities, context, awaited);
+        Kind<?, ?, ?, ?> kind = kinds.taking(command);
+        return new LoadedEntity<>(kind, kind.idOf(command), entities, logsAllEvents)
+                .decide(context, command);
+    }
+
+    private Decision<EntityEvent, EntityReply> decideAwaited(
+            EntityMap entities, Context context, Awaited command) {
+        Decision<EntityEvent, EntityReply> decision = decide(entities, context, command.value());
+        if (decision.events().stream().anyMatch(EntityMachine::isChange)) return decision;
+        EntityReply both =
+                new EntityReply.Unchanged(
+                        (EntityReply.Reply) decision.reply(), read(entities, key(command)));
+        return decision.effects().persistAll(decision.events(), both);
+    }
+
+    /** Whether watches learn of the event. The others only store the names of timers. */
+    private static boolean isChange(EntityEvent event) {
+        return event.write() != EntityEvent.Write.TIMERS;
+    }
+
+    @Override
+    public Decision<EntityEvent, EntityReply> onTimer(
+            EntityMap entities, Context context, String timer) {
+        String id = EntityIds.ownerOf(timer);
+        return new LoadedEntity<>(kinds.ofId(id), id, entities, logsAllEvents)
+                .onTimer(context, EntityIds.nameOf(timer));
+    }
+
+    @Override
+    public EntityMap apply(EntityMap entities, EntityEvent event) {
+        return switch (event.write()) {
+            case NONE -> entities;
+            case PUT, TIMERS ->
+                    entities.with(event.id(), event.value().length == 0 ? null : event.value());
+            case DELETE -> entities.with(event.id(), null);
+        };
+    }
+
+    @Override
+    public EntityReply query(EntityMap entities, Context context, Object query) {
+        if (!(query instanceof EntityQuery.Read read)) {
+            return MachineOfKinds.super.query(entities, context, query);
+        }
+        return read(entities, read.id());
+    }
+
+    private EntityReply.State read(EntityMap entities, String id) {
+        byte[] json = StoredEntity.of(entities.get(id)).state();
+        return kinds.ofId(id).forClient(new EntityReply.State(id, json, false));
+    }
+
+    @Override
+    public Optional<EntityReply> change(
+            EntityMap before, Context context, List<EntityEvent> events, EntityMap after) {
+        EntityEvent last = events.get(events.size() - 1);
+        boolean deleted = last.write() == EntityEvent.Write.DELETE;
+        if (!isChange(last)) return Optional.empty();
+        return Optional.of(
+                new EntityReply.State(last.id(), StoredEntity.of(last.value()).state(), deleted));
+    }
+
+    @Override
+    public Function<EntityReply, Optional<EntityReply>> watched(Object query) {
+        if (!(query instanceof EntityQuery.Follow follow)) {
+            throw new IllegalArgumentException("use EntityClient.watch to follow an entity");
+        }
+        return change ->
+                change instanceof EntityReply.State state && follow.matches(state.id())
+                        ? Optional.of(kinds.ofId(state.id()).forClient(state))
+                        : Optional.empty();
+    }
+
+    @Override
+    public int version() {
+        return entities().stream().mapToInt(Entity::version).max().orElseThrow();
+    }
+
+    @Override
+    public Set<String> retired() {
+        return entities().stream()
+                .flatMap(each -> each.retired().stream())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Codec<Object, EntityReply> codec() {
+        return kinds.codec();
+    }
+
+    @Override
+    public EventCodec<EntityEvent> events() {
+        return EntityEvent.CODEC;
+    }
+
+    @Override
+    public SnapshotCodec<EntityMap> snapshots() {
+        return new EntitySnapshots();
+    }
+
+    @Override
+    public SortedMap<String, KindTypes<?, ?, ?, ?>> kindTypes() {
+        return kinds.types();
+    }
+
+    @Override
+    public ReleaseTypes types() {
+        return ReleaseTypes.ofKinds(kinds.types(), this::part, retired());
+    }
+
+    /** Stored states are left out: each was readable by all members when its entry was written. */
+    private Optional<KindTypes.Part> part(String role, Object value) {
+        if (value instanceof EntityReply.Unchanged both) return part(role, both.reply());
+        if (value instanceof EntityReply.Reply reply) {
+            return Optional.of(new KindTypes.Part(reply.kind(), reply.value()));
+        }
+        if (value instanceof EntityEvent event) {
+            Kind<?, ?, ?, ?> kind = kinds.ofId(event.id());
+            Object own = null;
+            if (event.hasEvent() && role.equals(ReleaseTypes.EVENTS)) {
+                own = kind.event(event.event());
+            } else if (role.equals(ReleaseTypes.STATE)
+                    && isChange(event)
+                    && event.value().length > 0) {
+                own = kind.state(StoredEntity.of(event.value()).state());
+            }
+            return Optional.of(new KindTypes.Part(kind.name(), own));
+        }
+        return role.equals(ReleaseTypes.COMMANDS)
+                ? Optional.of(new KindTypes.Part(kinds.taking(value).name(), value))
+                : Optional.empty();
+    }
+
+    @Override
+    public List<String> problems() {
+        return kinds.all().stream().flatMap(kind -> kind.problems().stream()).toList();
+    }
+
+    /** Another partition would take the entity for empty. */
+    @Override
+    public Optional<String> keyOfQuery(Object query) {
+        return Optional.of(key(query));
+    }
+
+    @Override
+    public RuntimeException unsendable(IllegalArgumentException cause) {
+        return new EncodingFailure("a command cannot be sent: " + cause.getMessage(), cause);
+    }
+
+    @Override
+    public <S> Optional<EncodedDecision<S>> tooLarge(
+            S before, EncodedDecision<S> decided, int bytesMax, int format) {
+        return LargeDecisions.limited(before, decided, bytesMax, format);
+    }
+
+    /** Only events name their entity, so the name gets a slash and the entity's id. */
+    @Override
+    public String nameWithoutEvents(String type, Object command) {
+        return type + "/" + key(command);
+    }
+
+    @Override
+    public Payload published(Payload event, int format) {
+        if (!Feature.BARE_EVENTS.isActive(format)) return event;
+        return Payload.wrap(events().encode(events().decode(event.toByteArray()).withoutValue()));
+    }
+
+    @Override
+    public boolean logsStates() {
+        return true;
+    }
+
+    @Override
+    public void requireReadable(Object event) {
+        if (event instanceof EntityEvent e && e.hasEvent()) kinds.ofId(e.id()).event(e.event());
+    }
+
+    @Override
+    public boolean mayHaveTimers() {
+        return kinds.all().stream().anyMatch(Kind::hasTimers);
+    }
+
+    @Override
+    public EntityMachine with(Supplier<MissingFields> stored) {
+        return new EntityMachine(kinds.with(stored), logsAllEvents);
+    }
+
+    private List<Entity<?, ?, ?, ?>> entities() {
+        return kinds.all().stream().<Entity<?, ?, ?, ?>>map(Kind::entity).toList();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof EntityMachine that && entities().equals(that.entities());
+    }
+
+    @Override
+    public int hashCode() {
+        return entities().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "the entities " + kinds;
+    }
+}

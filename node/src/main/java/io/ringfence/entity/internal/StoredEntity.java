@@ -1,0 +1,31 @@
+package io.ringfence.entity.internal;
+
+import java.util.List;
+
+/**
+ * What a replica stores of one entity.
+ *
+ * @param state its JSON; empty before the first event
+ * @param timers the names of its waiting timers, in order, so that a deletion can cancel them
+ */
+public record StoredEntity(byte[] state, List<String> timers) {
+    private static final StoredEntity ABSENT = new StoredEntity(Frames.NONE, List.of());
+
+    /** Decodes a value of the map, which is null or empty if the entity does not exist. */
+    public static StoredEntity of(byte[] value) {
+        if (value == null || value.length == 0) return ABSENT;
+        List<byte[]> parts = Frames.split(value, 1);
+        return new StoredEntity(
+                parts.get(0),
+                parts.size() == 1 ? List.of() : parts.stream().skip(1).map(Frames::text).toList());
+    }
+
+    /** Empty if there is nothing to store. */
+    byte[] value() {
+        if (state.length == 0 && timers.isEmpty()) return Frames.NONE;
+        byte[][] parts = new byte[1 + timers.size()][];
+        parts[0] = state;
+        for (int i = 0; i < timers.size(); i++) parts[i + 1] = Frames.bytes(timers.get(i));
+        return Frames.join(parts);
+    }
+}

@@ -1,0 +1,164 @@
+package io.ringfence.entity.internal.store;
+
+import io.ringfence.entity.internal.store.EntityPages.Cursor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.LongStream;
+
+/**
+ * Changes of entities in the order in which they were made, with a hash index. It only grows, so
+ * each of its prefixes is an immutable map, and successive states share it. The changes are bytes
+ * in a few arrays, which is little work for the garbage collector. Thread-safe.
+ */
+final class ChangeLog {
+    /** Stands for the value of a deleted entity, by its identity. */
+    static final byte[] DELETED = new byte[0];
+
+    /** The number of a change, plus one, takes the low bits of a slot. */
+    private static final long NUMBER_MASK = (1 << 24) - 1;
+
+    private static final int CHUNK_BYTES_MIN = 256;
+    private static final int CHUNK_BYTES_MAX = 64 << 10;
+    private static final int CAPACITY_MIN = 8;
+
+    /** Keeps clients from choosing keys that collide. No result depends on it. */
+    private static final long SEED = ThreadLocalRandom.current().nextLong();
+
+    /** The entities, encoded as in a page. */
+    private final List<byte[]> chunks = new ArrayList<>();
+
+    private final Cursor stored = new Cursor();
+    private final Cursor added = new Cursor();
+
+    /** For each change: see {@link #open}. */
+    private long[] addresses = new long[CAPACITY_MIN];
+
+    /** For each change, the previous one with the same hash, or -1. */
+    private int[] previous = new int[CAPACITY_MIN];
+
+    /** Open addressing: each hash with its newest change; 0 if the slot is free. */
+    private long[] slots = new long[CAPACITY_MIN];
+
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private int size;
+    private int usedSlots;
+
+    static long hash(byte[] key) {
+        long hash = SEED;
+        for (byte each : key) {
+            hash = (hash ^ each) * 0x9E3779B97F4A7C15L;
+            hash ^= hash >>> 32;
+        }
+        return hash & ~NUMBER_MASK;
+    }
+
+    /** An address is the chunk's number in the high half, the offset, and a bit for a deletion. */
+    static void open(Cursor cursor, List<byte[]> chunks, long address) {
+        cursor.openAt(chunkOf(chunks, address), offsetOf(address));
+    }
+
+    static byte[] chunkOf(List<byte[]> chunks, long address) {
+        return chunks.get((int) (address >>> Integer.SIZE));
+    }
+
+    static int offsetOf(long address) {
+        return (int) address >>> 1;
+    }
+
+    static boolean isDeletion(long address) {
+        return (address & 1) != 0;
+    }
+
+    /**
+     * A log with the first {@code length} changes of this one, followed by that change. A replica
+     * finds the changes of its local leader in place. Only another history needs a copy.
+     */
+    synchronized ChangeLog with(int length, byte[] key, byte[] value) {
+        added.set(key, value);
+        if (length == size) {
+            append(hash(key), value == DELETED);
+            return this;
+        }
+        open(stored, chunks, addresses[length]);
+        if (stored.isSame(added) && isDeletion(addresses[length]) == (value == DELETED)) {
+            return this;
+        }
+        ChangeLog copy = new ChangeLog();
+        for (int number = 0; number < length; number++) {
+            open(stored, chunks, addresses[number]);
+            copy.with(number, stored.key(), valueOf(number));
+        }
+        return copy.with(length, key, value);
+    }
+
+    private void append(long hash, boolean deletion) {
+        if (size == NUMBER_MASK) {
+            throw new IllegalStateException("too many changes without a snapshot");
+        }
+        if (added.size() > chunk.remaining()) {
+            int doubled =
+                    Math.min(CHUNK_BYTES_MAX, Math.max(CHUNK_BYTES_MIN, 2 * chunk.capacity()));
+            // A multiple of this entity's size wastes nothing on further ones like it.
+            byte[] bytes = new byte[Math.max(1, doubled / added.size()) * added.size()];
+            chunks.add(bytes);
+            chunk = ByteBuffer.wrap(bytes);
+        }
+        if (size == addresses.length) {
+            addresses = Arrays.copyOf(addresses, 2 * size);
+            previous = Arrays.copyOf(previous, 2 * size);
+        }
+        addresses[size] =
+                ((chunks.size() - 1L) << Integer.SIZE)
+                        | ((long) chunk.position() << 1)
+                        | (deletion ? 1 : 0);
+        added.copyTo(chunk);
+        int slot = slotOf(hash);
+        boolean free = slots[slot] == 0;
+        previous[size] = numberIn(slot);
+        slots[slot] = hash | ++size;
+        if (free && ++usedSlots > slots.length / 4 * 3) growSlots();
+    }
+
+    private int slotOf(long hash) {
+        int slot = (int) (hash >>> Integer.SIZE) & (slots.length - 1);
+        while (slots[slot] != 0 && (slots[slot] & ~NUMBER_MASK) != hash) {
+            slot = (slot + 1) & (slots.length - 1);
+        }
+        return slot;
+    }
+
+    private int numberIn(int slot) {
+        return (int) (slots[slot] & NUMBER_MASK) - 1;
+    }
+
+    private void growSlots() {
+        long[] old = slots;
+        slots = new long[2 * old.length];
+        for (long each : old) if (each != 0) slots[slotOf(each & ~NUMBER_MASK)] = each;
+    }
+
+    /** The newest value among the first {@code length} changes; null if none has the key. */
+    synchronized byte[] get(int length, byte[] key, long hash) {
+        for (int number = numberIn(slotOf(hash)); number >= 0; number = previous[number]) {
+            if (number >= length) continue;
+            open(stored, chunks, addresses[number]);
+            if (stored.compareTo(key) == 0) return valueOf(number);
+        }
+        return null;
+    }
+
+    /** Of the change that {@link #stored} is at. */
+    private byte[] valueOf(int number) {
+        return isDeletion(addresses[number]) ? DELETED : stored.value();
+    }
+
+    /** Adds the chunks to that list, and returns the addresses of those changes within the list. */
+    synchronized LongStream export(int from, int to, List<byte[]> allChunks) {
+        long shift = (long) allChunks.size() << Integer.SIZE;
+        allChunks.addAll(chunks);
+        return Arrays.stream(addresses, from, to).map(address -> address + shift);
+    }
+}

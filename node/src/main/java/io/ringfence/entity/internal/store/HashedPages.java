@@ -1,0 +1,82 @@
+package io.ringfence.entity.internal.store;
+
+import io.ringfence.entity.internal.store.EntityPages.Cursor;
+import java.util.List;
+
+/**
+ * A hash index over {@link EntityPages} in the heap. A lookup touches two places in memory, where a
+ * search for the page and within the page touches dozens. Immutable and thread-safe.
+ */
+final class HashedPages {
+    /** An entity starts within the first 8 KiB of its page. */
+    private static final int OFFSET_BITS = 13;
+
+    private static final long OFFSET_MASK = (1L << OFFSET_BITS) - 1;
+    private static final long ADDRESS_MASK = (1L << (OFFSET_BITS + Integer.SIZE)) - 1;
+
+    private final byte[][] pages;
+
+    /** Open addressing: a part of the hash, the page's number plus one, and the offset; or 0. */
+    private final long[] slots;
+
+    /** Takes the result of {@link #entities}. */
+    HashedPages(List<byte[]> pages, long entities) {
+        this.pages = pages.toArray(byte[][]::new);
+        this.slots = new long[Math.toIntExact(heapBytes(entities) / Long.BYTES)];
+        for (int number = 0; number < this.pages.length; number++) add(number);
+    }
+
+    /** The number of entities in those pages. */
+    static long entities(List<byte[]> pages) {
+        long entities = 0;
+        Cursor each = new Cursor();
+        for (byte[] page : pages) {
+            for (each.open(page, page.length); each.isValid(); each.advance()) entities++;
+        }
+        return entities;
+    }
+
+    /** What the index takes beside the pages. A third of its slots stay free. */
+    static long heapBytes(long entities) {
+        return (entities + entities / 2 + 1) * Long.BYTES;
+    }
+
+    private void add(int number) {
+        long address = (number + 1L) << OFFSET_BITS;
+        Cursor each = new Cursor();
+        for (each.open(pages[number], pages[number].length); each.isValid(); each.advance()) {
+            long hash = ChangeLog.hash(each.key());
+            int slot = firstSlot(hash);
+            while (slots[slot] != 0) slot = nextSlot(slot);
+            slots[slot] = tag(hash) | address;
+            address += each.size();
+        }
+    }
+
+    /** Null if there is no such entity. */
+    byte[] find(byte[] key) {
+        long hash = ChangeLog.hash(key);
+        Cursor stored = new Cursor();
+        for (int slot = firstSlot(hash); slots[slot] != 0; slot = nextSlot(slot)) {
+            if ((slots[slot] & ~ADDRESS_MASK) != tag(hash)) continue;
+            long address = slots[slot] & ADDRESS_MASK;
+            stored.openAt(
+                    pages[(int) (address >>> OFFSET_BITS) - 1], (int) (address & OFFSET_MASK));
+            if (stored.compareTo(key) == 0) return stored.value();
+        }
+        return null;
+    }
+
+    private int firstSlot(long hash) {
+        return (int) (((hash >>> Integer.SIZE) * slots.length) >>> Integer.SIZE);
+    }
+
+    private int nextSlot(int slot) {
+        return slot + 1 == slots.length ? 0 : slot + 1;
+    }
+
+    /** The bits of the hash that do not choose the slot. */
+    private static long tag(long hash) {
+        return (hash << Integer.SIZE) & ~ADDRESS_MASK;
+    }
+}

@@ -1,0 +1,108 @@
+package io.ringfence.entity.internal.store;
+
+import io.ringfence.entity.internal.store.EntityPages.Cursor;
+import java.util.List;
+
+/**
+ * The newest change of each entity, in the order of the keys. It sorts by a copy of seven bytes of
+ * each key at a time, because each comparison of the keys themselves would miss the CPU's cache.
+ * Not thread-safe.
+ */
+final class SortedChanges {
+    private static final int PART_BYTES = Long.BYTES - 1;
+    private static final long SUPERSEDED = -1;
+
+    /** The CPU fetches this many changes from memory together. */
+    private static final int FETCHED = 32;
+
+    private static final int CACHE_LINE_BYTES = 64;
+
+    private final List<byte[]> chunks;
+    private final long[] addresses;
+    private final Cursor cursor = new Cursor();
+    private int size;
+    private int next;
+
+    @SuppressWarnings("UnusedVariable") // keeps the compiler from removing the reads
+    private int fetchedSum;
+
+    /**
+     * @param addresses see {@link ChangeLog#export}; a newer change has a higher one. The array is
+     *     sorted in place
+     * @param fromKey earlier keys are left out
+     */
+    SortedChanges(List<byte[]> chunks, long[] addresses, byte[] fromKey) {
+        this.chunks = chunks;
+        this.addresses = addresses;
+        int kept = 0;
+        for (long address : addresses) {
+            if (fromKey.length == 0 || at(address).compareTo(fromKey) >= 0) {
+                addresses[kept++] = address;
+            }
+        }
+        sort(new long[kept], 0, kept, 0);
+        for (int i = 0; i < kept; i++) {
+            if (addresses[i] != SUPERSEDED) addresses[size++] = addresses[i];
+        }
+    }
+
+    private Cursor at(long address) {
+        ChangeLog.open(cursor, chunks, address);
+        return cursor;
+    }
+
+    /** The keys in that range are equal before the depth. */
+    private void sort(long[] parts, int from, int to, int depth) {
+        for (int i = from; i < to; i++) parts[i] = part(at(addresses[i]), depth);
+        RadixSort.sort(parts, addresses, from, to);
+        int start = from;
+        while (start < to) {
+            int end = start + 1;
+            while (end < to && parts[end] == parts[start]) end++;
+            boolean keysEnded = (byte) parts[start] <= PART_BYTES;
+            if (keysEnded) keepNewest(start, end);
+            else if (end - start > 1) sort(parts, start, end, depth + PART_BYTES);
+            start = end;
+        }
+    }
+
+    /** The next bytes of the key, padded with zeros, and how many bytes remain, up to eight. */
+    private static long part(Cursor entity, int depth) {
+        int remaining = Math.min(Long.BYTES, entity.keyLength() - depth);
+        long part = 0;
+        for (int i = 0; i < PART_BYTES; i++) {
+            part = (part | (i < remaining ? entity.keyByte(depth + i) : 0)) << Byte.SIZE;
+        }
+        return part | remaining;
+    }
+
+    private void keepNewest(int from, int to) {
+        for (int i = from + 1; i < to; i++) {
+            addresses[from] = Math.max(addresses[from], addresses[i]);
+            addresses[i] = SUPERSEDED;
+        }
+    }
+
+    /** The next change, which is valid until the next call; null after the last. */
+    Cursor next() {
+        if (next == size) return null;
+        if (next % FETCHED == 0) fetch(Math.min(size, next + FETCHED));
+        return at(addresses[next++]);
+    }
+
+    /** These reads do not depend on each other, so their cache misses overlap. */
+    private void fetch(int to) {
+        for (int i = next; i < to; i++) {
+            byte[] chunk = ChangeLog.chunkOf(chunks, addresses[i]);
+            int offset = ChangeLog.offsetOf(addresses[i]);
+            for (int line = 0; line < 3; line++) {
+                fetchedSum += chunk[Math.min(chunk.length - 1, offset + line * CACHE_LINE_BYTES)];
+            }
+        }
+    }
+
+    /** Whether the change that {@link #next} has returned deletes its entity. */
+    boolean isDeletion() {
+        return ChangeLog.isDeletion(addresses[next - 1]);
+    }
+}

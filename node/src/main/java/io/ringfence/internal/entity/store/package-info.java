@@ -1,2 +1,0 @@
-/** The sorted pages of entities: their changes in the heap, and their files (ADR 0075). */
-package io.ringfence.internal.entity.store;
