@@ -198,8 +198,6 @@ public final class Heap {
         boolean concurrent = names.stream().anyMatch(name -> name.endsWith(" Cycles"));
         long before = fullCollections();
         long bytes = concurrent ? runCycles() : runPause();
-        // A JVM also skips a collection while native code holds an array.
-        if (fullCollections() == before) bytes = runPause();
         if (fullCollections() == before) return new Collected(usedBytes, false);
         measuredUpTo =
                 collectors.stream()

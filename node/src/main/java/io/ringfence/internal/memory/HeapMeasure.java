@@ -28,6 +28,11 @@ final class HeapMeasure {
     /** Frequent requests would keep G1 from the mixed collections that follow its cycle. */
     private static final long IGNORED_INTERVAL_MILLIS = 600_000;
 
+    /** The wait after a skipped request. It doubles with each further one, to 10 s in all. */
+    private static final long SKIP_WAIT_MILLIS = 10;
+
+    private static final int SKIPS_MAX = 10;
+
     /** The first measurement after a delete may come before the delete is applied. */
     private static final int FOLLOW_UPS = 2;
 
@@ -57,6 +62,10 @@ final class HeapMeasure {
     /** How many measurements should follow soon, because the node's data has changed. */
     private int followUps;
 
+    /** How many requests the JVM has skipped since the last full collection. */
+    private int skips;
+
+    private long notBeforeMillis;
     private boolean required;
     private boolean ignored;
     private boolean watched;
@@ -112,6 +121,8 @@ final class HeapMeasure {
         acceptedBytes = 0;
         measuredAtMillis = nowMillis;
         followUps = Math.max(0, followUps - 1);
+        skips = 0;
+        notBeforeMillis = 0;
         required = false;
         settle(bytes);
         suspect(nowMillis);
@@ -132,6 +143,19 @@ final class HeapMeasure {
         if (before.isAtLeast(level)) {
             paidAtMillis = Math.max(paidAtMillis, nowMillis) + TIME_DIVISOR * tookMillis;
         }
+    }
+
+    /**
+     * The JVM has skipped the collection that was due, as JDK 17 does while native code holds an
+     * array. The collection stays due, after a short wait.
+     *
+     * @return false if so many were skipped that the caller should report this one as {@link
+     *     #requested}
+     */
+    boolean skipped(long nowMillis) {
+        if (ignored || skips == SKIPS_MAX) return false;
+        notBeforeMillis = nowMillis + (SKIP_WAIT_MILLIS << skips++);
+        return true;
     }
 
     /** While the figure is watched, collections are repeated also on a node that has room. */
@@ -158,8 +182,8 @@ final class HeapMeasure {
         if (ignored) {
             return level == HeapLevel.ROOM ? NEVER : measuredAtMillis + IGNORED_INTERVAL_MILLIS;
         }
-        if (required || suspectedBytes() > marks.urgentBytes(level)) return 0;
-        long wanted = Math.min(confirmAtMillis(), repeatAtMillis());
+        if (required || suspectedBytes() > marks.urgentBytes(level)) return notBeforeMillis;
+        long wanted = Math.max(notBeforeMillis, Math.min(confirmAtMillis(), repeatAtMillis()));
         return Math.max(wanted, paidAtMillis - (BURST - 1) * TIME_DIVISOR * pauseMillis);
     }
 

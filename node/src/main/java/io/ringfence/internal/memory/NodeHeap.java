@@ -191,8 +191,11 @@ public final class NodeHeap implements Extension {
             HeapLevel before, Heap.Collected result, long tookMillis) {
         collecting = false;
         if (stopped) return;
-        warnIfUnmeasured(!result.complete());
-        measure.requested(before, result, tookMillis, nowMillis());
+        boolean skipped = !result.complete() && heap.isSupported() && !heap.ignoresRequests();
+        if (!skipped || !measure.skipped(nowMillis())) {
+            warnIfUnmeasured(!result.complete());
+            measure.requested(before, result, tookMillis, nowMillis());
+        }
         publish();
     }
 

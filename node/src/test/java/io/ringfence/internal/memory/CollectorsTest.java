@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import java.util.zip.Deflater;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +59,15 @@ class CollectorsTest {
     })
     void aNodeThatCannotMeasureSaysSoAtTheStart(String options, String warning) throws IOException {
         assertThat(run(options, Empty.class)).containsSubsequence("WARN", warning, "has started");
+    }
+
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:+UseG1GC", "-XX:+UseSerialGC"})
+    void aRequestThatMeetsCompressionIsRepeated(String options) throws IOException {
+        assertThat(run(options, Compressing.class))
+                .contains("measured: true")
+                .doesNotContain("WARN");
     }
 
     /** The names are from OpenJ9's manual, for the policies gencon and balanced. */
@@ -151,6 +162,37 @@ class CollectorsTest {
         public static void main(String[] arguments) {
             started().stop();
             System.out.println("it has started");
+        }
+    }
+
+    /** Needs a measurement while native code holds an array, when JDK 17 skips collections. */
+    static final class Compressing {
+        private static final int INPUT_BYTES = 3 << 20;
+
+        private Compressing() {}
+
+        public static void main(String[] arguments) throws InterruptedException {
+            NodeHeap heap = started();
+            byte[] input = new byte[INPUT_BYTES];
+            new Random(1).nextBytes(input);
+            Thread compressing = new Thread(() -> compress(input));
+            compressing.start();
+            while (compressing.isAlive() && !isDeflating(compressing)) Thread.onSpinWait();
+            heap.restored(Runtime.getRuntime().maxMemory());
+            until(() -> !heap.reading().measuring());
+            System.out.println("measured: " + Heap.ofThisJvm().lastComplete().complete());
+        }
+
+        private static void compress(byte[] input) {
+            Deflater deflater = new Deflater();
+            deflater.setInput(input);
+            deflater.deflate(new byte[input.length]);
+            deflater.end();
+        }
+
+        private static boolean isDeflating(Thread thread) {
+            return Stream.of(thread.getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().startsWith("deflateBytes"));
         }
     }
 

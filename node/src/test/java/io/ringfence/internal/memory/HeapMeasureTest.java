@@ -190,6 +190,30 @@ class HeapMeasureTest {
     }
 
     @Test
+    void aSkippedRequestIsRepeatedWhileTheLeaderWaits() {
+        measure.collectedPartly(90 * MB, now);
+        measure.requireIfSuspected();
+        assertThat(measure.skipped(now)).isTrue();
+        assertThat(level()).isEqualTo(ROOM);
+        assertThat(measure.reading().measuring()).isTrue();
+        assertThat(measure.dueAtMillis()).isEqualTo(now + 10);
+
+        assertThat(live(30)).isEqualTo(ROOM);
+        assertThat(measure.dueAtMillis()).isEqualTo(HeapMeasure.NEVER);
+    }
+
+    @Test
+    void requestsCountAsIgnoredOnceTheyWereSkippedForTenSeconds() {
+        for (int round = 0; round < 2; round++) {
+            measure.collectedPartly(55 * MB, now);
+            long begun = now;
+            for (int i = 0; i < 100 && measure.skipped(now); i++) now = measure.dueAtMillis();
+            assertThat(now - begun).isEqualTo(10_230);
+            live(30);
+        }
+    }
+
+    @Test
     void ifTheJvmIgnoresTheRequestTheSuspicionCountsWithAnAllowanceForGarbage() {
         assertThat(requested(75, false)).isEqualTo(GIVING_BACK);
         measure.collectedPartly(81 * MB, now);
