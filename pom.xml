@@ -44,6 +44,10 @@
         <!-- Tags of the *Test classes to run, where empty means all, and of those to leave out. -->
         <tests/>
         <tests.excluded>ci,release</tests.excluded>
+        <!-- .ci/run tests the modules in two builds at the same time. A module chooses its lane with skipTests. -->
+        <main-lane.skip>false</main-lane.skip>
+        <side-lane.skip>false</side-lane.skip>
+        <skipTests>${main-lane.skip}</skipTests>
         <!-- The build directory of each module. With another one, a second build can run beside the first. -->
         <build.output>target</build.output>
         <maven.compiler.release>17</maven.compiler.release>

@@ -77,6 +77,19 @@ build() {
     return "$code"
 }
 
+# run_beside LOG ARGUMENT...: starts Maven beside the next "run", which waits for it, and fails if it fails.
+run_beside() {
+    (
+        command="mvn -B -ntp ${*:2}" begun=$SECONDS
+        say "$command"
+        env "$mark" mvn -B -ntp "${@:2}" </dev/null
+        code=$?
+        say "$command: exited with $code after $((SECONDS - begun)) s" | tee -a "$summary"
+        exit "$code"
+    ) >"$1" 2>&1 &
+    beside=$!
+}
+
 maven() {
     local command="mvn -B -ntp $*" begun=$SECONDS code left id
     before=$(ours | sort -u)
@@ -84,10 +97,12 @@ maven() {
     say "$command"
     env "$mark" mvn -B -ntp "$@" </dev/null
     code=$?
+    say "$command: exited with $code after $((SECONDS - begun)) s" | tee -a "$summary"
+    [ -z "$beside" ] || wait "$beside" || code=1
+    beside=
     if [ "$code" -ne 0 ]; then
         { say "FAILED:"; tests_with 'failure|error' . -newer "$begin"; } | tee -a "$summary"
     fi
-    say "$command: exited with $code after $((SECONDS - begun)) s" | tee -a "$summary"
 
     # A process that is on its way out gets the time for it.
     left=$(left_behind)
@@ -113,6 +128,7 @@ finish() {
 }
 
 result=0
+beside=
 begin=$(mktemp) || exit 1
 summary=$(mktemp) || exit 1
 trap 'rm -f "$begin" "$summary"' EXIT

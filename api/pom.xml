@@ -12,6 +12,10 @@
     <name>Ringfence: API</name>
     <description>What services and state machines compile against: the actor message API, the built-in state machines and the fences.</description>
 
+    <properties>
+        <skipTests>${side-lane.skip}</skipTests>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.typesafe.akka</groupId>

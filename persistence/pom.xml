@@ -12,6 +12,10 @@
     <name>Ringfence: persistence</name>
     <description>Events, snapshots and messages to bytes and back; the journal; embedded PostgreSQL.</description>
 
+    <properties>
+        <skipTests>${side-lane.skip}</skipTests>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.ringfence</groupId>

@@ -13,6 +13,7 @@
     <description>The rules of consensus, as deterministic functions. Applications compile against ringfence-api.</description>
 
     <properties>
+        <skipTests>${side-lane.skip}</skipTests>
         <!-- A simulation has one thread. -->
         <tests.forks>2</tests.forks>
     </properties>

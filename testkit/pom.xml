@@ -12,6 +12,10 @@
     <name>Ringfence: testkit</name>
     <description>For tests of state machines: whether one may be replicated.</description>
 
+    <properties>
+        <skipTests>${side-lane.skip}</skipTests>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.ringfence</groupId>
@@ -113,15 +117,6 @@
             </properties>
             <build>
                 <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <!-- No other module runs meanwhile. In this order the longest class, CorpusTest, starts early. -->
-                            <forkCount>2</forkCount>
-                            <runOrder>alphabetical</runOrder>
-                        </configuration>
-                    </plugin>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-dependency-plugin</artifactId>

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node with default limits on a real file system that is smaller than its default WAL. */
 @Tag("ci")
+@Order(1)
 @EnabledIf(
         value = "io.ringfence.SmallDisk#isAllowed",
         disabledReason = "this user may mount no file system; FullDiskTest assumes a full disk")

@@ -31,12 +31,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Four partitions grow from one node to four, in the zones a, a, b and c. */
 @Tag("ci")
+@Order(2)
 class PartitionPlacementTest {
     private static final Map<String, String> ZONES =
             Map.of("r1", "a", "r2", "a", "r3", "b", "r4", "c");

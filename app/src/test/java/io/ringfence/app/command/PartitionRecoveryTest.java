@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * commands of the manual recover the group.
  */
 @Tag("ci")
+@Order(2)
 class PartitionRecoveryTest {
     private static final List<String> NODES = List.of("r1", "r2", "r3", "r4");
     private static final Path MANUAL = Path.of("../docs/operate/backup-and-recovery.md");

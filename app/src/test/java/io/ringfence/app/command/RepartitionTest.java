@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One host with PostgreSQL changes its number of partitions, with the operator's commands. */
 @Tag("ci")
+@org.junit.jupiter.api.Order(2)
 class RepartitionTest {
     private static final int ORDERS = 24;
 
