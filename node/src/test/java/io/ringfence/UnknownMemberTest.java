@@ -2,6 +2,10 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorRef;
+import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.Cluster;
+import akka.cluster.InternalClusterAction.LeaderActionsTick$;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.internal.runtime.HostPort;
@@ -30,17 +34,19 @@ class UnknownMemberTest {
                             }
                             """)
                     .withFallback(TestSettings.QUICK_CLUSTER);
+    private static final Config NO_LEADER_ACTIONS =
+            ConfigFactory.parseString("akka.cluster.leader-actions-interval = 1 h")
+                    .withFallback(NO_GOSSIP);
 
     @Test
     @DisplayName("G1 a node that no member knows joins again, and those that it leads stay")
     void theUnknownNodeLeaves() {
-        try (TestNode r1 = start("r1");
-                TestNode r2 = start("r2");
-                TestNode r3 = start("r3")) {
+        try (TestNode r1 = start("r1", NO_GOSSIP);
+                TestNode r2 = start("r2", NO_LEADER_ACTIONS);
+                TestNode r3 = start("r3", NO_GOSSIP)) {
             List<HostPort> seeds = Stream.of(r1, r2, r3).map(TestNode::address).toList();
             r2.join(r2).awaitMembersUp(1);
-            r3.join(r2);
-            r2.awaitMembersUp(2);
+            admit(r3, r2);
             r1.join(r2);
             assertThat(addOne(r2)).isEqualTo(1);
             r2.lead().awaitCaughtUp();
@@ -71,6 +77,18 @@ class UnknownMemberTest {
         }
     }
 
+    /**
+     * A new member answers its welcome with gossip. If the seed's state had changed meanwhile, the
+     * seed would respond with that state, which may contain the next member.
+     */
+    private static void admit(TestNode member, TestNode seed) {
+        Cluster cluster = Cluster.get(Adapter.toClassic(seed.system()));
+        member.join(seed);
+        seed.await(() -> assertThat(cluster.state().getSeenBy()).hasSize(2));
+        cluster.clusterCore().tell(LeaderActionsTick$.MODULE$, ActorRef.noSender());
+        seed.awaitMembersUp(2);
+    }
+
     private static long seconds(int count) {
         return Duration.ofSeconds(count).toNanos();
     }
@@ -81,7 +99,7 @@ class UnknownMemberTest {
         return outcome.toCompletableFuture().join().orElseThrow();
     }
 
-    private static TestNode start(String replica) {
-        return TestNode.start(replica, Disk.empty(), new Counter(false), NO_GOSSIP, VOTERS);
+    private static TestNode start(String replica, Config settings) {
+        return TestNode.start(replica, Disk.empty(), new Counter(false), settings, VOTERS);
     }
 }
