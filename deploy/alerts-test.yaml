@@ -513,3 +513,24 @@ tests:
         expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceReleaseWaits", alertstate="firing"})
         exp_samples:
           - {labels: '{group="h", severity="ticket"}', value: 1}
+
+  - name: a rollback holds messages, which is not a blocked outbox
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_release_rolled_back{group="g", replica="r1"}', values: 1x20}
+      - {series: 'ringfence_release_rolled_back{group="h", replica="r1"}', values: 0x20}
+      - {series: 'ringfence_role{group="g-1", replica="r1", role="leader"}', values: 1x20}
+      - {series: 'ringfence_outbox_age_seconds{group="g-1", replica="r1", outbox="messages.held"}', values: 0+60x20}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: RingfenceMessagesHeld, exp_alerts: []}
+      - {eval_time: 10m, alertname: RingfenceRolledBack, exp_alerts: []}
+      - {eval_time: 20m, alertname: RingfenceOutboxBlocked, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 8m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceMessagesHeld", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g-1", severity="ticket"}', value: 1}
+      - eval_time: 20m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceRolledBack", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g", severity="ticket"}', value: 1}

@@ -198,7 +198,8 @@ groups:
       - alert: RingfenceOutboxBlocked
         expr: |
           max by (cluster, namespace, job, group, outbox) (
-            ringfence_outbox_age_seconds > 300 and ignoring (outbox, role) ringfence_role{role="leader"} == 1)
+            ringfence_outbox_age_seconds{outbox!="messages.held"} > 300
+            and ignoring (outbox, role) ringfence_role{role="leader"} == 1)
         for: 1m
         labels: {severity: ticket}
         annotations:
@@ -206,6 +207,19 @@ groups:
             The outbox {{ $labels.outbox }} of {{ $labels.group }} is blocked, and rejects commands once it is full.
             Correct the cause that ./ringfence outbox list shows, or skip the event.
           manual: docs/use/outbox.md#when-delivery-fails
+
+      - alert: RingfenceMessagesHeld
+        expr: |
+          max by (cluster, namespace, job, group) (
+            ringfence_outbox_age_seconds{outbox="messages.held"} > 300
+            and ignoring (outbox, role) ringfence_role{role="leader"} == 1)
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Messages in {{ $labels.group }} await an upgrade. ./ringfence status names their entities, and says whether
+            to upgrade nodes or to activate their release.
+          manual: docs/operate/when-something-is-wrong.md#messages-are-held
 
       - alert: RingfenceOutboxStopped
         expr: max by (cluster, namespace, job, group, outbox) (ringfence_outbox_stopped == 1)
@@ -265,6 +279,16 @@ groups:
             A release of {{ $labels.group }} has not been activated for six hours. Upgrade the nodes that
             ./ringfence status names, run ./ringfence activate if it says so, or roll the release back.
           manual: docs/operate/install.md#manual-activation
+
+      - alert: RingfenceRolledBack
+        expr: max by (cluster, namespace, job, group) (ringfence_release_rolled_back) == 1
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Nodes of {{ $labels.group }} run a release from before the active one, and refuse the entities that contain
+            a later name. Roll forward to a release with the names that ./ringfence status lists.
+          manual: docs/use/releases.md#a-way-back
 
       # The rules above cover each partition as a group, and its messages as the outboxes "to.*" and "messages.parked".
       - alert: RingfencePartitionsDegraded

@@ -88,7 +88,7 @@ class EntityChecks {
             val missing = machine.types().missingFields(shape)
             return machine.with { missing }
         }
-        fun EntityMachine.idle() = kinds().named("card").state("""{"size":1}""".toByteArray())
+        fun EntityMachine.idle() = kinds().named("card").state("card/a", """{"size":1}""".toByteArray())
         release(object : Audit<Card.One>() {})
         release(object : Audit<Card.Two>() {})
         assertThat(release(object : Audit<Card.Two>() {}, Card.Second()).idle()).isEqualTo(Card.Two(1, 5))

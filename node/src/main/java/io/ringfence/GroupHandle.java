@@ -145,11 +145,11 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
 
     /**
      * Activates the state machine version, the types and the data format of the release that all
-     * members run. A group with {@code ringfence.activation = manual} waits for this. Afterwards no
-     * node can be rolled back. {@code Done} names a committed entry at which the release is active,
-     * also if it was active before, so the call can be repeated. The outcome is {@code
-     * Rejected(Failed)} with their names if members are down or run another release. Never
-     * completes exceptionally.
+     * members run. A group with {@code ringfence.activation = manual} waits for this. Afterwards
+     * only a group of entities can be rolled back. {@code Done} names a committed entry at which
+     * the release is active, also if it was active before, so the call can be repeated. The outcome
+     * is {@code Rejected(Failed)} with their names if members are down or run another release.
+     * Never completes exceptionally.
      *
      * @param within at most a day
      */

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * @param nextFormat the highest data format that any replica reports
  * @param missingFormat the replicas that do not report the next data format, or do not respond
  * @param shape the id of the active shape of the group's types; empty if there is none
- * @param nextShape the id of another shape that a replica reports, or else the active one
+ * @param nextShape the id of another shape that a replica reports, or else the active one. The
+ *     shape of a replica that was rolled back is never the next
  * @param missingShape the replicas that do not report the next shape, or do not respond
  * @param manual whether only {@link GroupHandle#activate} activates a release
  */
@@ -117,7 +118,7 @@ public record GroupRules(
 
     private static String nextShape(List<ReplicaStatus> replicas, String active) {
         return versions(replicas.stream().filter(ReplicaStatus::reachable))
-                .filter(each -> Feature.SHAPES.isActive(each.knownFormat()))
+                .filter(each -> Feature.SHAPES.isActive(each.knownFormat()) && !each.rolledBack())
                 .map(VersionStatus::knownShape)
                 .filter(each -> !each.equals(active))
                 .findFirst()

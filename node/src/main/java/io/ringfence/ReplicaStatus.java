@@ -90,7 +90,10 @@ public record ReplicaStatus(
                                 r.format(),
                                 r.knownShape(),
                                 r.shape(),
-                                r.manual()));
+                                r.manual(),
+                                r.rolledBack(),
+                                r.laterNames(),
+                                r.refusedEntities()));
     }
 
     /** How full its node's heap is; empty if the node did not respond, or runs an earlier build. */

@@ -1,5 +1,6 @@
 package io.ringfence;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,7 +18,36 @@ public record RulesStatus(
         int format,
         String knownShape,
         String shape,
-        boolean manual) {
+        boolean manual,
+        boolean rolledBack,
+        List<String> laterNames,
+        List<String> refusedEntities) {
+    /** Creates the status of a replica that was not rolled back. */
+    public RulesStatus(
+            int known,
+            int version,
+            int oldest,
+            Optional<String> halted,
+            int knownFormat,
+            int format,
+            String knownShape,
+            String shape,
+            boolean manual) {
+        this(
+                known,
+                version,
+                oldest,
+                halted,
+                knownFormat,
+                format,
+                knownShape,
+                shape,
+                manual,
+                false,
+                List.of(),
+                List.of());
+    }
+
     /** Creates the status of a replica without shapes. */
     public RulesStatus(
             int known,

@@ -1,6 +1,7 @@
 package io.ringfence;
 
 import io.ringfence.api.StateMachine;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,6 +20,10 @@ import java.util.Optional;
  *     and for a build before data format 4
  * @param shape the id of the active shape, as the replica's log says; empty if there is none
  * @param manual whether its node has {@code ringfence.activation = manual}
+ * @param rolledBack whether its release is from before the active one
+ * @param laterNames the first few names that it then lacks, such as "the field card:State.note"
+ * @param refusedEntities the last few entities that it has refused for such a name, as {@code
+ *     kind/key}
  */
 public record VersionStatus(
         int known,
@@ -29,7 +34,36 @@ public record VersionStatus(
         int format,
         String knownShape,
         String shape,
-        boolean manual) {
+        boolean manual,
+        boolean rolledBack,
+        List<String> laterNames,
+        List<String> refusedEntities) {
+    /** Creates the status of a replica that was not rolled back. */
+    public VersionStatus(
+            int known,
+            int version,
+            int oldest,
+            Optional<String> halted,
+            int knownFormat,
+            int format,
+            String knownShape,
+            String shape,
+            boolean manual) {
+        this(
+                known,
+                version,
+                oldest,
+                halted,
+                knownFormat,
+                format,
+                knownShape,
+                shape,
+                manual,
+                false,
+                List.of(),
+                List.of());
+    }
+
     /** Creates the status of a replica without shapes. */
     public VersionStatus(
             int known,

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes are replaced one by one, by the releases that {@code docs/use/releases.md} shows:
+ * Three nodes are replaced one by one, by the releases that {@code docs/use/releases.md} describes:
  * each example has a group of its own.
  */
 @Tag("ci")
@@ -34,6 +34,60 @@ class ChangingPageTest {
 
     private static final String READ = "{'Read':{'account':'ann'}}";
     private static final String WITH_FEE = "{'Transfer':{'from':'ann','to':'bob','fee':1}}";
+
+    private static final String FEE =
+            """
+            -    public record Transfer(String from, String to, long cents) implements Command {}
+            +    public record Transfer(String from, String to, long cents, long fee)
+            +            implements Command {}
+
+            -    public record Booked(String account, long cents) implements Event {}
+            +    public record Booked(String account, long cents, long fee) implements Event {}
+
+            -        Event debit = new Booked(c.from(), -c.cents());
+            -        Event credit = new Booked(c.to(), c.cents());
+            +        Event debit = new Booked(c.from(), -c.cents(), c.fee());
+            +        Event credit = new Booked(c.to(), c.cents(), 0);
+
+            -        long change = ((Booked) event).cents();
+            +        long change = ((Booked) event).cents() - ((Booked) event).fee();
+            """;
+
+    /** Its only command and its only event are records. */
+    private static final String STOCK =
+            """
+            public class Stock implements EventSourced<Integer,
+                    Stock.Take, Stock.Taken, Integer> {
+                record Take(int items) {}
+                record Taken(int items) {}
+                public Integer empty() { return 10; }
+                public Integer apply(Integer left, Taken e) { return left - e.items(); }
+                public Decision<Taken, Integer> decide(Integer left, Context x, Take c) {
+                    return Decision.persist(new Taken(c.items()), left - c.items());
+                }
+            }
+            """;
+
+    private static final String SEALED_STOCK =
+            """
+            public class Stock implements EventSourced<Integer,
+                    Stock.Command, Stock.Event, Integer> {
+                sealed interface Command { int items(); }
+                record Take(int items) implements Command {}
+                record Add(int items) implements Command {}
+                sealed interface Event { int items(); }
+                record Taken(int items) implements Event {}
+                record Added(int items) implements Event {}
+                public Integer empty() { return 10; }
+                public Integer apply(Integer left, Event e) {
+                    return e instanceof Taken ? left - e.items() : left + e.items();
+                }
+                public Decision<Event, Integer> decide(Integer left, Context x, Command c) {
+                    Event e = c instanceof Take ? new Taken(c.items()) : new Added(c.items());
+                    return Decision.persist(e, apply(left, e));
+                }
+            }
+            """;
 
     /** A rule in {@code decide} that would have rejected an earlier command. */
     private static final String RULE =
@@ -64,16 +118,17 @@ class ChangingPageTest {
                 new DocumentedRelease(
                         "Accounts",
                         imports + block(MACHINES, "Several events, and watches", "java"));
-        add(
-                ACCOUNTS,
-                accounts,
-                accounts.changed(block(PAGE, "Adding a name", "diff")).changed(RULE));
+        add(ACCOUNTS, accounts, accounts.changed(FEE).changed(RULE));
         DocumentedRelease counter =
                 new DocumentedRelease(
                         "Counter", imports + block(MACHINES, "A `StateMachine`", "java"));
         add("counter-rule", counter, counter.changed(block(PAGE, "A change of meaning", "diff")));
         String conversion = block(MACHINES, "From `StateMachine` to `EventSourced`", "diff");
         add("counter-kind", counter, counter.changed(conversion));
+        add(
+                "stock",
+                new DocumentedRelease("Stock", imports + STOCK),
+                new DocumentedRelease("Stock", imports + SEALED_STOCK));
     }
 
     private static String block(String page, String heading, String language) throws IOException {
@@ -173,7 +228,11 @@ class ChangingPageTest {
             assertThat(submit("r1", group, "{'Add':{'amount':120}}")).isEqualTo("120");
         }
 
+        assertThat(submit("r1", "stock", "{'items':1}")).isEqualTo("9");
+
         replace("r3", "r1", later);
+        assertThat(submit("r3", "stock", "{'Take':{'items':1}}")).isEqualTo("8");
+        assertThat(submit("r3", "stock", "{'Add':{'items':5}}")).contains("waiting for an upgrade");
         assertThat(submit("r3", ACCOUNTS, WITH_FEE))
                 .contains("waiting for an upgrade", "fee", "r1, r2");
         assertThat(submit("r3", ACCOUNTS, transfer(1))).isEqualTo(balance(-7));
@@ -191,6 +250,7 @@ class ChangingPageTest {
 
     /** The examples do what the page says, once every member knows them. */
     private void checkLater() {
+        awaitReply("stock", "{'Add':{'items':500}}", "508");
         awaitReply(ACCOUNTS, transfer(6), "at most 5 at once");
         awaitReply(ACCOUNTS, WITH_FEE, balance(-8));
         awaitReply("counter-rule", "{'Add':{'amount':120}}", "at most 100 at once");
@@ -215,11 +275,16 @@ class ChangingPageTest {
         await(
                 () ->
                         assertThat(handle.serving().toString())
-                                .contains("this release is refused", "was removed or renamed"));
+                                .contains(
+                                        "this release is refused",
+                                        "this is a rollback",
+                                        "Booked.fee"));
         await(
                 () ->
                         assertThat(halted(replica, "counter-rule"))
-                                .contains("this release knows up to version 1"));
+                                .contains(
+                                        "this release knows up to version 1",
+                                        "This is a rollback"));
         await(() -> assertThat(halted(replica, "counter-kind")).contains("it contains events"));
         assertThat(submit("r1", ACCOUNTS, READ)).isEqualTo(balance(-8));
     }

@@ -247,7 +247,12 @@ class PausedNodeTest {
     private void assertLeaves(TestNode downed, String... voters) {
         List<HostPort> seeds = nodes.stream().map(TestNode::address).toList();
         NodePlace place =
-                new NodePlace(Roster.of("counter", voters), ReplicaId.of("r9"), "unused", seeds);
+                new NodePlace(
+                        List.of("counter"),
+                        Roster.of("counter", voters),
+                        ReplicaId.of("r9"),
+                        "unused",
+                        seeds);
         nodes.get(0)
                 .await(
                         () -> {

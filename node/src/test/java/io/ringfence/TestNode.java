@@ -69,7 +69,12 @@ public final class TestNode extends GroupNode<String, Long> {
     IsolationMonitor monitor(List<HostPort> seeds, String... voters) {
         ReplicaId replica = ReplicaId.of(status().replica());
         NodePlace place =
-                new NodePlace(Roster.of(GROUP, voters), replica, address().toString(), seeds);
+                new NodePlace(
+                        List.of(GROUP),
+                        Roster.of(GROUP, voters),
+                        replica,
+                        address().toString(),
+                        seeds);
         return new IsolationMonitor(place, system(), () -> seeds);
     }
 

@@ -88,10 +88,18 @@ public interface Entity<S, C, E, R> {
 
     /**
      * See {@link EventSourced#retired}. A name in the state cannot be retired, because an idle
-     * entity keeps the JSON of the release that last wrote it.
+     * entity keeps the JSON of the release that last wrote it. Use {@link #migration} instead.
      */
     default Set<String> retired() {
         return Set.of();
+    }
+
+    /**
+     * Converts the states of earlier releases. Override it to remove, split or retype a field of
+     * the state. Adding a field needs no migration.
+     */
+    default Migration<S> migration() {
+        return Migration.none();
     }
 
     /** The JSON of the four types. Override it to add Jackson modules. */

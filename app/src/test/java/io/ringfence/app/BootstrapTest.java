@@ -219,7 +219,11 @@ class BootstrapTest {
         NodeSettings own = node.settings();
         NodePlace place =
                 new NodePlace(
-                        own.group().roster(), own.replica(), own.cluster().toString(), List.of());
+                        List.of(own.group().roster().group()),
+                        own.group().roster(),
+                        own.replica(),
+                        own.cluster().toString(),
+                        List.of());
         IsolationMonitor isolationMonitor =
                 new IsolationMonitor(place, node.system(), node.bootstrap()::nodes);
         long now = System.nanoTime();

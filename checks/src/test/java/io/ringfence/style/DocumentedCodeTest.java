@@ -124,6 +124,16 @@ class DocumentedCodeTest {
             }
             """;
 
+    /** What the members of a kind of entity stand in. */
+    private static final String IN_KIND =
+            """
+            abstract class Kind%1$d implements Entity<Kind%1$d.State, String, String, Void> {
+                abstract String firstOf(String name);
+                abstract String lastOf(String name);
+                %2$s
+            }
+            """;
+
     @TempDir Path root;
 
     @Test
@@ -188,6 +198,7 @@ class DocumentedCodeTest {
 
         if (piece.startsWith("@Test")) return "public class Documented {" + piece + "}";
         if (piece.startsWith("interface ")) return piece;
+        if (piece.startsWith("record ")) return IN_KIND.formatted(number, piece);
         if (piece.startsWith("public ")) return piece.substring("public ".length());
         return AROUND.formatted(number, piece);
     }

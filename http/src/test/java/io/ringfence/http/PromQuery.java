@@ -24,8 +24,8 @@ public record PromQuery(String expression, String template) {
     /** The labels that Prometheus gives to a target. */
     private static final Set<String> ADDED = Set.of("cluster", "namespace", "job", "instance");
 
-    /** Values that depend on the dashboard's user, or on a second node. */
-    private static final Set<String> UNSEEN = Set.of("$group", "learner");
+    /** Values that depend on the dashboard's user, on a second node or on a second release. */
+    private static final Set<String> UNSEEN = Set.of("$group", "learner", "messages.held");
 
     public static List<PromQuery> ofAlerts() throws IOException {
         return matches(

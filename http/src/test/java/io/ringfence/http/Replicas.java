@@ -194,7 +194,10 @@ public final class Replicas {
                                         v.format(),
                                         v.knownShape(),
                                         v.shape(),
-                                        v.manual())),
+                                        v.manual(),
+                                        v.rolledBack(),
+                                        v.laterNames(),
+                                        v.refusedEntities())),
                 snapshotFailure,
                 Optional.empty(),
                 clock);

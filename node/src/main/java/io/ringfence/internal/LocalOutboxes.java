@@ -26,6 +26,7 @@ import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -136,11 +137,24 @@ final class LocalOutboxes<C, R> {
                 outbox,
                 end,
                 (found, at) -> {
+                    if (kind == Acknowledgement.Kind.DROP && outbox.equals(Envelope.HELD)) {
+                        return dropHeld(one.orElseThrow(), end);
+                    }
                     if (found.deadLetters() == 0) return rejected("the outbox has no dead letters");
                     Acknowledgement change =
                             Acknowledgement.of(kind, outbox, one.orElse(EventId.endOf(at)));
                     return send(EffectsCodec.encode(change, Optional.empty()), end);
                 });
+    }
+
+    /** Unlike a skip, this keeps the earlier messages, which may be for other keys. */
+    private CompletionStage<Outcome<EntryId>> dropHeld(EventId message, Deadline end) {
+        if (!shared.effects().contains(Envelope.HELD, message)) {
+            return rejected("the message " + message + " is not held");
+        }
+        Acknowledgement removal =
+                Acknowledgement.of(Acknowledgement.Kind.ONE, Envelope.HELD, message);
+        return send(EffectsCodec.encode(removal, Optional.empty()), end);
     }
 
     CompletionStage<Outcome<EntryId>> acceptPosition(

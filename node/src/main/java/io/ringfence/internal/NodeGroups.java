@@ -413,7 +413,7 @@ public final class NodeGroups {
         MeterFactory meters = own.with("group", roster.group());
         StateGauges.register(meters, published);
         // A partition follows its group.
-        if (peers.isEmpty()) ReleaseGauges.register(meters, published, types.program(false));
+        if (peers.isEmpty()) ReleaseGauges.register(meters, published, types);
         GroupMetrics metrics = GroupMetrics.of(meters, roster.group());
         GroupClock clock = reachability.clock().withWallAhead(settings.clockOffset());
         LongSupplier timeMillis = () -> published.timeMillis(clock.moment());

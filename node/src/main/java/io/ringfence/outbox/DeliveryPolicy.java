@@ -1,5 +1,6 @@
 package io.ringfence.outbox;
 
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.protocol.effects.Backoff;
 import java.time.Duration;
@@ -34,8 +35,9 @@ public final class DeliveryPolicy<E> {
 
     private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
-    /** The key that stands for an event's entity. */
-    private static final Object ENTITY = new Object();
+    /** Stands for an event's entity, which is known even if the event cannot be decoded. */
+    @SuppressWarnings("UnnecessaryLambda") // recognized by its identity
+    private static final Function<Object, ?> BY_ENTITY = event -> "entity";
 
     private record Retries(
             int attempts, Backoff backoff, List<Class<? extends Throwable>> permanent) {}
@@ -52,7 +54,8 @@ public final class DeliveryPolicy<E> {
 
     /**
      * Calls the handler for several events at a time. Events with equal keys are delivered one at a
-     * time and in order, so an event that fails holds up only those with its key.
+     * time and in order, so an event that fails holds up only those with its key. An event that a
+     * rolled-back release cannot read may have any key, so it holds up all later ones.
      *
      * @param calls from 1 to 256
      * @param key must not block. Its results are compared by {@code equals}
@@ -73,16 +76,22 @@ public final class DeliveryPolicy<E> {
      * entity. In any other outbox all events have the same key.
      */
     public DeliveryPolicy<E> withConcurrencyByEntity(int calls) {
-        return withConcurrency(calls, event -> ENTITY);
+        return withConcurrency(calls, BY_ENTITY);
     }
 
     /** An event that the handler does not take gets a key of its own, so it never waits. */
     DeliveryPolicy<EntityEvent> forEntities(Function<EntityEvent, Optional<? extends E>> taken) {
+        boolean byEntity = key.equals(BY_ENTITY);
         Function<EntityEvent, Object> keyOfStored =
                 stored -> {
-                    Optional<? extends E> event = taken.apply(stored);
-                    Object own = event.isPresent() ? keyOf(event.get()) : new Object();
-                    return ENTITY.equals(own) ? stored.id() : own;
+                    try {
+                        Optional<? extends E> event = taken.apply(stored);
+                        if (event.isEmpty()) return new Object();
+                        return byEntity ? stored.id() : keyOf(event.get());
+                    } catch (AwaitsUpgrade e) {
+                        if (byEntity) return stored.id();
+                        throw e;
+                    }
                 };
         return new DeliveryPolicy<>(concurrency, keyOfStored, retries);
     }

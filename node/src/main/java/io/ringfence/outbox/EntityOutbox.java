@@ -2,6 +2,7 @@ package io.ringfence.outbox;
 
 import io.ringfence.api.Effects;
 import io.ringfence.api.StateMachine;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityIds;
@@ -20,7 +21,8 @@ import javax.sql.DataSource;
 /**
  * The handler of an outbox in a group of entities. It takes the events of one type, with the key of
  * their entity, and has the guarantees of an {@link Outbox}. Other events in its outbox are
- * acknowledged without a call. Each partition calls it on a thread of its own. Immutable.
+ * acknowledged without a call. After a rollback, an event with a name of the later release waits
+ * for that release. Each partition calls it on a thread of its own. Immutable.
  *
  * <pre>{@code
  * setup.withOutbox(bank, EntityOutbox.each("mail", Transfer.Completed.class, (key, next) -> {
@@ -173,8 +175,15 @@ public final class EntityOutbox<E> {
 
         Optional<E> event(EntityEvent stored) {
             Kind<?, ?, ?, ?> kind = kinds.ofId(stored.id());
-            if (!publishers.contains(kind)) return Optional.empty();
-            return Optional.of(kind.event(stored.event())).filter(type::isInstance).map(type::cast);
+            // The later release may have given any kind that type.
+            if (!publishers.contains(kind) && !kind.isRolledBack()) return Optional.empty();
+            try {
+                return Optional.of(kind.event(stored.event()))
+                        .filter(type::isInstance)
+                        .map(type::cast);
+            } catch (AwaitsUpgrade e) {
+                throw e.in(stored.id());
+            }
         }
 
         Optional<Published<E>> published(Published<EntityEvent> p) {

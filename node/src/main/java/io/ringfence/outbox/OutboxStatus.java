@@ -1,6 +1,7 @@
 package io.ringfence.outbox;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.effects.Envelope;
 import java.util.Optional;
 
 /**
@@ -13,7 +14,8 @@ import java.util.Optional;
  * @param ageMillis how long that event has waited
  * @param handled whether the node has a handler for the outbox. Without one, the events stay
  * @param failures the failed attempts since the last successful delivery
- * @param lastError why the last of these attempts failed
+ * @param lastError why the last of these attempts failed; for {@code messages.held}, which keys
+ *     wait, and why
  * @param oldestPosition of the next event within its entry; empty when the outbox is empty, or the
  *     node runs an earlier build
  * @param stopped why delivery waits for {@code GroupHandle.acceptPosition}: {@code gap}, {@code
@@ -74,6 +76,7 @@ public record OutboxStatus(
         if (!handled) {
             return Optional.of("the leader's node has no handler, so the events are kept");
         }
+        if (name.equals(Envelope.HELD)) return lastError;
         if (stopped.isPresent()) return lastError.map(error -> "delivery has stopped: " + error);
         String slow = "the call for %s has not returned for %s s";
         return call.filter(Call::slow)

@@ -46,7 +46,8 @@ class BatchTest {
                                 List.of(entries),
                                 Samples.COMMIT,
                                 Samples.ROUND,
-                                false));
+                                false,
+                                0));
         assertThatThrownBy(() -> MessageCodec.decode(append))
                 .isInstanceOf(CorruptRecord.class)
                 .hasMessageMatching("corrupt record M1:Append: entry .* does not follow .*");

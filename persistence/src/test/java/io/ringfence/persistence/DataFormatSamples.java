@@ -122,15 +122,22 @@ final class DataFormatSamples {
         all.put(
                 "FoundAccepted-format",
                 new Response.FoundAccepted(
-                        Samples.VOTER, Samples.TERM, Samples.L1, Samples.FOUNDING.group(), 2, 1));
+                        Samples.VOTER,
+                        Samples.TERM,
+                        Samples.L1,
+                        Samples.FOUNDING.group(),
+                        2,
+                        1,
+                        TypeShape.NONE,
+                        false));
         all.put(
                 "InstallSnapshot-format",
                 new Message.InstallSnapshot(
-                        Samples.TERM, Samples.L1, Samples.STREAM, SNAPSHOT, Samples.R2));
+                        Samples.TERM, Samples.L1, Samples.STREAM, SNAPSHOT, Samples.R2, false));
         all.put(
                 "InstallSnapshot-steps",
                 new Message.InstallSnapshot(
-                        Samples.TERM, Samples.L1, Samples.STREAM, AFTER_STEPS, Samples.R2));
+                        Samples.TERM, Samples.L1, Samples.STREAM, AFTER_STEPS, Samples.R2, false));
         addShapedMessages(all);
     }
 
@@ -159,7 +166,7 @@ final class DataFormatSamples {
         all.put(
                 "InstallSnapshot-shape",
                 new Message.InstallSnapshot(
-                        Samples.TERM, Samples.L1, Samples.STREAM, SHAPED, Samples.R2));
+                        Samples.TERM, Samples.L1, Samples.STREAM, SHAPED, Samples.R2, false));
         Report report = new Report(List.of(), Optional.of(SHAPED.with(TypeShape.NONE)));
         all.put(
                 "Appended-shape-left-out",

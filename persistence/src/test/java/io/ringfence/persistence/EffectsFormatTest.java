@@ -13,10 +13,12 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.Sessions;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Timers and outboxes in entries and in snapshots. */
@@ -174,6 +177,51 @@ class EffectsFormatTest {
         Entry command =
                 Entry.of(ID, 5, new Content.Command(Payload.utf8("c"), Optional.empty(), metadata));
         assertThat(EntryCodec.decode(EntryCodec.encode(command))).isEqualTo(command);
+    }
+
+    @Test
+    void theKeyOfAHeldMessageSurvivesEntriesAndSnapshots() {
+        EntryEffects holds = EntryEffects.NONE.sending(List.of(Sent.held(Payload.utf8("c"))));
+        String longKey = "k" + "😀".repeat(50_000);
+        List<String> keys =
+                Stream.of("", "a b\n\0", "?", "\uD83D", longKey, longKey + 1)
+                        .map(Envelope::heldKey)
+                        .toList();
+        PendingEffects pending = PendingEffects.NONE;
+        for (String key : keys) {
+            Metadata metadata = Envelope.holding(key, Metadata.NONE);
+            Content content =
+                    new Content.Decided(
+                            List.of(),
+                            Payload.EMPTY,
+                            Optional.empty(),
+                            Optional.empty(),
+                            holds,
+                            metadata,
+                            "");
+            Entry entry = Entry.of(EntryId.of(7, 1 + keys.indexOf(key)), 5, content);
+            assertThat(EntryCodec.decode(EntryCodec.encode(entry))).isEqualTo(entry);
+            assertThat(metadata.sizeBytes()).isLessThan(2_048);
+            pending = pending.after(entry.id(), 5, List.of(), holds, metadata);
+        }
+        List<byte[]> records = new ArrayList<>();
+        EffectsCodec.encode(pending).forEach(part -> part.forEachRemaining(records::add));
+
+        assertThat(EffectsCodec.decode(records.iterator()).outbox("messages.held").heldKeys())
+                .containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @Test
+    void aHeldMessageIsStoredInTheFieldsOfEarlierDataFormats() {
+        Metadata metadata = Envelope.holding(Envelope.heldKey("a\uD83D"), Metadata.NONE);
+
+        assertThat(metadata.pairs()).containsExactly("ringfence.message", "held for a?...e3fc");
+        assertThatThrownBy(() -> Metadata.of(metadata.values())).hasMessageContaining("reserved");
+        assertThat(
+                        EffectsCodec.encode(
+                                EntryEffects.NONE.sending(List.of(Sent.held(EVENTS.get(0))))))
+                .asHexString()
+                .isEqualTo("3A120A0D6D657373616765732E68656C64120161");
     }
 
     @Test

@@ -152,7 +152,8 @@ class EntryBytesTest {
                 entries,
                 Samples.COMMIT,
                 Samples.ROUND,
-                false);
+                false,
+                0);
     }
 
     private static Event event(List<Entry> entries) {

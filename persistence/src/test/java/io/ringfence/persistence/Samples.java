@@ -23,6 +23,7 @@ import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.log.Content;
@@ -249,7 +250,8 @@ public final class Samples {
                                 EntrySamples.entries(),
                                 COMMIT,
                                 ROUND,
-                                false),
+                                false,
+                                0),
                         new Response.ProbeAnswer(
                                 VOTER,
                                 TERM,
@@ -269,8 +271,9 @@ public final class Samples {
                                 Optional.of(FOUNDING),
                                 Optional.empty(),
                                 Optional.empty()),
-                        new Message.InstallSnapshot(TERM, L1, STREAM, SNAPSHOT, R2),
-                        new Message.Quarantine(TERM, L1, STREAM, "it differs from r1 and r3"),
+                        new Message.InstallSnapshot(TERM, L1, STREAM, SNAPSHOT, R2, false),
+                        new Message.Quarantine(
+                                TERM, L1, STREAM, "it differs from r1 and r3", Optional.empty()),
                         new Message.HoldVote(TERM, L1, STREAM, ROUND, 1_000),
                         new Response.VoteHeld(VOTER, TERM, L1, STREAM, ROUND),
                         new SnapshotChunkMessage.FetchChunk(R2, TERM, L1, SNAPSHOT.id(), 0),
@@ -284,7 +287,8 @@ public final class Samples {
                         new Response.Fenced(VOTER, TERM, L1, Boundary.APPLY, Term.of(6)),
                         new Response.Refused(
                                 PATIENT, TERM, L1, Boundary.FETCH, "a patient hands out no log"),
-                        new Response.FoundAccepted(VOTER, TERM, L1, FOUNDING.group(), 0, 0),
+                        new Response.FoundAccepted(
+                                VOTER, TERM, L1, FOUNDING.group(), 0, 0, TypeShape.NONE, false),
                         new Response.LogFetched(VOTER, TERM, L1, PREVIOUS, EntrySamples.entries()),
                         new Response.FetchMismatch(
                                 VOTER, TERM, L1, PREVIOUS, Index.of(38), LogPosition.ZERO),
@@ -304,12 +308,12 @@ public final class Samples {
                         Index.of(45),
                         ROUND,
                         new Report(List.of(SNAPSHOT.fingerprint()), Optional.of(SNAPSHOT))));
-        ClockReading clock = new ClockReading(1_700_000_000_003L, OptionalLong.of(4_000));
+        ClockReading clock = new ClockReading(1_700_000_000_003L, OptionalLong.of(4_000), 0);
         all.put("Granted-clock", ((Response.Granted) all.get("Granted")).with(clock));
         all.put(
                 "Appended-clock",
                 ((Response.Appended) all.get("Appended"))
-                        .with(new ClockReading(clock.wallMillis(), OptionalLong.empty())));
+                        .with(new ClockReading(clock.wallMillis(), OptionalLong.empty(), 0)));
         all.put(
                 "Appended-heap",
                 ((Response.Appended) all.get("Appended"))
@@ -363,10 +367,11 @@ public final class Samples {
                         changes, TERM, L1, STREAM, PREVIOUS, COMMIT, new Program(false, 2)));
         all.put(
                 "FoundAccepted-version",
-                new Response.FoundAccepted(changes, TERM, L1, FOUNDING.group(), 2, 0));
+                new Response.FoundAccepted(
+                        changes, TERM, L1, FOUNDING.group(), 2, 0, TypeShape.NONE, false));
         all.put(
                 "InstallSnapshot-version",
-                new Message.InstallSnapshot(TERM, L1, STREAM, VERSIONED, R2));
+                new Message.InstallSnapshot(TERM, L1, STREAM, VERSIONED, R2, false));
         DataFormatSamples.addMessages(all);
         Optional<Snapshot> copy = Optional.of(SNAPSHOT.withCopyOf(Optional.of(R1)));
         all.put(
@@ -433,7 +438,7 @@ public final class Samples {
                         Optional.empty()));
         all.put(
                 "InstallSnapshot-members",
-                new Message.InstallSnapshot(TERM, L1, STREAM, CHANGED, R2));
+                new Message.InstallSnapshot(TERM, L1, STREAM, CHANGED, R2, false));
         all.put("Found-anew", new Message.Found(Term.of(9), L1, ANEW));
         all.put(
                 "FetchMismatch-base",
@@ -452,7 +457,7 @@ public final class Samples {
                         Optional.of("r1 does not hold it")));
         all.put(
                 "Append-heartbeat",
-                new Message.Append(TERM, L1, STREAM, PREVIOUS, List.of(), COMMIT, ROUND, false));
+                new Message.Append(TERM, L1, STREAM, PREVIOUS, List.of(), COMMIT, ROUND, false, 0));
         all.put(
                 "ProbeAnswer-blank",
                 new Response.ProbeAnswer(

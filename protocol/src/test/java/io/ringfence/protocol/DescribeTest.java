@@ -104,7 +104,8 @@ class DescribeTest {
                         entries("5/3"),
                         Index.of(2),
                         new Round(9),
-                        false);
+                        false,
+                        0);
         assertThat(MessageLines.message(append))
                 .isEqualTo("Append term=5 stream=2 after=1/2 commit=2 round=9 entries=[5/3 5/3]");
     }

@@ -64,9 +64,18 @@ public final class Samples {
                 new Message.OpenStream(
                         term, leader, STREAM, FOUNDING, Optional.empty(), Optional.empty()),
                 new Message.Append(
-                        term, leader, STREAM, id("1/2"), entries("1/3"), Index.of(2), ROUND, false),
-                new Message.InstallSnapshot(term, leader, STREAM, SNAPSHOT, R3),
-                new Message.Quarantine(term, leader, STREAM, "it differs from r1 and r3"),
+                        term,
+                        leader,
+                        STREAM,
+                        id("1/2"),
+                        entries("1/3"),
+                        Index.of(2),
+                        ROUND,
+                        false,
+                        0),
+                new Message.InstallSnapshot(term, leader, STREAM, SNAPSHOT, R3, false),
+                new Message.Quarantine(
+                        term, leader, STREAM, "it differs from r1 and r3", Optional.empty()),
                 new Message.HoldVote(term, leader, STREAM, ROUND, 400));
     }
 
@@ -96,7 +105,8 @@ public final class Samples {
                 new Response.Fenced(r2, term, leader, Boundary.APPLY, Term.of(4)),
                 new Response.Refused(
                         r2, term, leader, Boundary.VOTE, "a recovering replica grants nothing"),
-                new Response.FoundAccepted(r2, term, leader, FOUNDING.group(), 0, 0),
+                new Response.FoundAccepted(
+                        r2, term, leader, FOUNDING.group(), 0, 0, TypeShape.NONE, false),
                 new Response.LogFetched(r2, term, leader, id("1/1"), entries("1/2")),
                 new Response.FetchMismatch(
                         r2, term, leader, id("1/3"), Index.of(2), LogPosition.ZERO),

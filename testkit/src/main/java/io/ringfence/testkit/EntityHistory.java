@@ -1,11 +1,13 @@
 package io.ringfence.testkit;
 
 import io.ringfence.api.internal.EventSourcedMachine;
-import io.ringfence.api.internal.codec.JsonEvents;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
+import io.ringfence.api.internal.values.Difference;
 import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityIds;
 import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.Kind;
+import io.ringfence.entity.internal.RevisedJson;
 import io.ringfence.entity.internal.StoredEntity;
 import io.ringfence.protocol.types.TypeGraph;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -27,6 +30,7 @@ final class EntityHistory {
     private static final String ENTITY = "entity";
     private static final String COMMAND = "command";
     private static final String STATE = "state";
+    private static final String REVISION = "revision";
     private static final String VALUE = "value";
     private static final String VERSION = "version";
 
@@ -49,6 +53,9 @@ final class EntityHistory {
     private final Set<String> recorded = new HashSet<>();
     private final Map<String, Set<String>> samplesByName = new HashMap<>();
     private final List<String> added = new ArrayList<>();
+
+    /** For each kind, why the first such state would wait for the rollout of its migration. */
+    private final Map<String, String> waiting = new TreeMap<>();
 
     EntityHistory(HistoryFolder folder, EntityMachine machine) {
         var sourced = new EventSourcedMachine<>(machine);
@@ -103,7 +110,13 @@ final class EntityHistory {
     }
 
     private <S> void replayState(int at, Map<String, String> line, Kind<S, ?, ?, ?> kind) {
-        String now = value(kind, kind.state(JsonText.bytes(line.get(STATE))));
+        String id = line.get(ENTITY);
+        var stored =
+                new RevisedJson(
+                        Integer.parseInt(line.getOrDefault(REVISION, "1")),
+                        JsonText.bytes(line.get(STATE)));
+        if (stored.revision() < kind.states().last()) migrate(at, id, stored.stored(), kind);
+        String now = value(kind, id, stored);
         if (isKept(line.get(VALUE), now)) return;
         String what =
                 "a state of an earlier release is read as another value. If all idle entities"
@@ -113,8 +126,30 @@ final class EntityHistory {
         throw failure(at, what.formatted(line.get(VALUE), now), null);
     }
 
-    private static <S> String value(Kind<S, ?, ?, ?> kind, S state) {
-        return new String(kind.types().withAllFields(state), StandardCharsets.UTF_8);
+    private <S> void migrate(int at, String id, byte[] stored, Kind<S, ?, ?, ?> kind) {
+        S state = kind.state(id, stored);
+        Optional<String> varies = Difference.between(state, kind.state(id, stored));
+        if (varies.isPresent()) {
+            throw failure(
+                    at,
+                    "a migration must depend only on the former state, but two calls differ: "
+                            + varies.get(),
+                    null);
+        }
+        writeDuringRollout(kind, id, state);
+    }
+
+    private <S> void writeDuringRollout(Kind<S, ?, ?, ?> kind, String id, S state) {
+        if (types.stored().isEmpty() || kind.states().last() == 1) return;
+        try {
+            kind.states().write(id, state, kind.states().lastOf(List.of(types.stored())));
+        } catch (AwaitsUpgrade e) {
+            waiting.putIfAbsent(kind.name(), e.getMessage());
+        }
+    }
+
+    private static String value(Kind<?, ?, ?, ?> kind, String id, RevisedJson state) {
+        return new String(kind.states().withAllFields(id, state), StandardCharsets.UTF_8);
     }
 
     /** Whether the JSON is the same, except for fields that were added since. */
@@ -140,8 +175,8 @@ final class EntityHistory {
         for (EntityEvent event : reached.events()) {
             if (event.write() != EntityEvent.Write.PUT) continue;
             byte[] json = StoredEntity.of(event.value()).state();
-            Object state = machine.kinds().ofId(event.id()).state(json);
-            addLine(event.id(), stateFields(inGroup.kinds().ofId(event.id()), state));
+            Object state = machine.kinds().ofId(event.id()).state(event.id(), json);
+            addState(inGroup.kinds().ofId(event.id()), event.id(), state);
         }
         for (Object command : reached.commands()) {
             String json = JsonText.of(inGroup.codec().encodeCommand(command));
@@ -150,9 +185,14 @@ final class EntityHistory {
     }
 
     @SuppressWarnings("unchecked") // the same kind has read it
-    private static <S> Map<String, String> stateFields(Kind<S, ?, ?, ?> kind, Object state) {
-        byte[] json = new JsonEvents<>(kind.types().state()).encode((S) state);
-        return Map.of(STATE, JsonText.of(json), VALUE, value(kind, kind.state(json)));
+    private <S> void addState(Kind<S, ?, ?, ?> kind, String id, Object state) {
+        writeDuringRollout(kind, id, (S) state);
+        var stored = RevisedJson.of(kind.states().write(id, (S) state, kind.states().last()));
+        Map<String, String> fields =
+                new HashMap<>(
+                        Map.of(STATE, JsonText.of(stored.json()), VALUE, value(kind, id, stored)));
+        if (stored.revision() > 1) fields.put(REVISION, String.valueOf(stored.revision()));
+        addLine(id, fields);
     }
 
     private void addLine(String id, Map<String, String> fields) {
@@ -176,7 +216,7 @@ final class EntityHistory {
     private Set<String> names(Map<String, String> line) {
         Set<String> names = new HashSet<>();
         String root = role(line) + line.get(VERSION) + EntityIds.kind(line.get(ENTITY));
-        addNames(root, line.get(role(line)), names);
+        addNames(root + "@" + line.getOrDefault(REVISION, "1"), line.get(role(line)), names);
         return names;
     }
 
@@ -200,5 +240,9 @@ final class EntityHistory {
             HistoryFile.write(file, lines);
         }
         types.record();
+        for (String why : waiting.values()) {
+            System.err.println(
+                    "MachineCheck: until this release is active, a command waits if " + why);
+        }
     }
 }

@@ -76,7 +76,7 @@ public final class EntityRun {
     /** The state of an entity, which is {@link Entity#empty} if it does not exist. */
     public <S, C, E, R> S state(Class<? extends Entity<S, C, E, R>> kind, String key) {
         String id = id(kind, key);
-        return kind(kind).state(StoredEntity.of(run.forKey(id).state().get(id)).state());
+        return kind(kind).state(id, StoredEntity.of(run.forKey(id).state().get(id)).state());
     }
 
     /** The states of that kind by key, of all entities that have events and are not deleted. */
@@ -91,7 +91,9 @@ public final class EntityRun {
                 Map.Entry<String, byte[]> each = stored.next();
                 if (!EntityIds.kind(each.getKey()).equals(kind.name())) continue;
                 byte[] json = StoredEntity.of(each.getValue()).state();
-                if (json.length > 0) states.put(EntityIds.key(each.getKey()), kind.state(json));
+                if (json.length > 0) {
+                    states.put(EntityIds.key(each.getKey()), kind.state(each.getKey(), json));
+                }
             }
         }
         return Collections.unmodifiableSortedMap(states);

@@ -8,6 +8,7 @@ import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.types.Rollback;
 import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeComparison.Gap;
 import io.ringfence.protocol.types.TypeGraph;
@@ -70,14 +71,28 @@ final class HistoryTypes {
         }
     }
 
-    /** Fails if a node would refuse this release. */
+    TypeShape stored() {
+        return stored;
+    }
+
+    /** Fails if a node would refuse this release, or some of the entities. */
     void requireAccepted() {
         List<String> refusals = release.refusals(stored);
-        if (refusals.isEmpty()) return;
+        if (refusals.isEmpty() && !Rollback.is(release.shape(), stored)) return;
+        String problem =
+                refusals.isEmpty()
+                        ? "this release has the types of an earlier one, so a node would start it"
+                                + " as a rollback, and refuse all that contains:\n"
+                                + "  "
+                                + String.join(
+                                        "\n  ", release.missingFields(stored).later().described())
+                                + "\n  To undo only the behavior, keep the later types"
+                        : "a node would refuse this release, because it cannot read what the group"
+                                + " may have stored:\n"
+                                + "  "
+                                + String.join("\n  ", refusals);
         throw new AssertionError(
-                "a node would refuse this release, because it cannot read what the group may have"
-                        + " stored:\n  "
-                        + String.join("\n  ", refusals)
+                problem
                         + "\n  If no release has these names yet, restore "
                         + file
                         + " and the history beside it as your last release had them, or delete them"
@@ -86,7 +101,7 @@ final class HistoryTypes {
 
     /** The state machine with the codecs of a group that has stored this shape and its defaults. */
     <S, C, R> StateMachine<S, C, R> inGroup(StateMachine<S, C, R> machine) {
-        if (!release.hasDefaults()) return machine;
+        if (!release.followsGroup()) return machine;
         MissingFields missing = release.missingFields(stored);
         return MachineFormats.with(() -> missing, machine);
     }

@@ -8,9 +8,12 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.Entity;
+import io.ringfence.entity.Migration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +123,33 @@ class EntityHistoryTest {
         String first = recorded();
         check(new Doubling()).run();
         assertThat(recorded()).isEqualTo(first);
+    }
+
+    /** Restructures the state to its cents alone. */
+    private static Cards.Card<Long> migrating(Function<Cards.First.State, Long> forward) {
+        return new Cards.Card<Long>(Cards.Load::cents) {
+            @Override
+            public Migration<Long> migration() {
+                return Migration.from(Cards.First.State.class)
+                        .to(Long.class, forward, cents -> new Cards.First.State(null, cents));
+            }
+        };
+    }
+
+    @Test
+    void aMigrationRunsOnTheRecordedStates() throws IOException {
+        assertFails(
+                migrating(old -> 1 / old.cents()),
+                "the migration of the entity \"card/Card",
+                "/ by zero");
+        AtomicLong clock = new AtomicLong();
+        assertFails(migrating(old -> clock.incrementAndGet()), "two calls differ");
+
+        check(migrating(Cards.First.State::cents)).run();
+
+        assertThat(recorded()).contains("\"revision\":2,\"state\":3");
+        assertFails(
+                new Cards.Noted(), "revision 2 of the state of card was removed: keep its step");
     }
 
     private static final class Renamed extends Cards.First {

@@ -14,6 +14,7 @@ import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
+import io.ringfence.api.RingfenceClient;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
@@ -37,8 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
 class EntityRolloutTest {
     private static final Duration WITHIN = TableNode.WITHIN;
     private static final Duration ROLLOUT = Duration.ofMinutes(10);
-    private static final Group<?, Object, ?> FIRST = release(new Cards.First());
-    private static final Group<?, Object, ?> NEXT = release(new Ordering(), new Shop.Stock());
+    private static final Group<?, Object, ?> FIRST = release(new Cards.First(), new Relay());
+    private static final Group<?, Object, ?> NEXT =
+            release(new Ordering(), new Relay(), new Shop.Stock());
 
     private static final Load NEW_FIELD = new Load("noted", 1, "gift");
     private static final Load NEW_MESSAGE = new Load("ordering", 100, null);
@@ -70,6 +72,35 @@ class EntityRolloutTest {
         }
     }
 
+    private record Forward(Load load) {}
+
+    private static final class Relay implements Entity<Long, Forward, Long, Void> {
+        @Override
+        public String name() {
+            return "relay";
+        }
+
+        @Override
+        public String key(Forward command) {
+            return "only";
+        }
+
+        @Override
+        public Long empty() {
+            return 0L;
+        }
+
+        @Override
+        public Decision<Long, Void> decide(Long state, Context context, Forward command) {
+            return send(command.load()).reply(null);
+        }
+
+        @Override
+        public Long apply(Long state, Long event) {
+            return state;
+        }
+    }
+
     @SuppressWarnings("unchecked") // a group of entities takes the commands of all its kinds
     private static Group<?, Object, ?> release(Entity<?, ?, ?, ?>... kinds) {
         return (Group<?, Object, ?>) Group.of("cards", kinds).withVoters(TableNode.VOTERS);
@@ -81,7 +112,7 @@ class EntityRolloutTest {
     }
 
     @Test
-    void additionsWaitForAllNodesAndLossesAreRefused() {
+    void additionsWaitForAllNodesAndCanBeRolledBackAndLossesAreRefused() {
         TableNode.VOTERS.forEach(node -> addresses.put(node, "127.0.0.1:" + TestPorts.free()));
         List.copyOf(addresses.keySet()).parallelStream().forEach(node -> start(node, FIRST));
         done(firstClient("r3").submit(new Load("idle", 7, null), WITHIN));
@@ -102,7 +133,39 @@ class EntityRolloutTest {
 
         start("r1", NEXT);
         allThatWaitedGoesOnAfterTheLastNode();
-        assertRefused(release(new Ordering()), "the kind of entity stock was removed");
+        assertRefused(release(new Ordering(), new Relay()), "the kind of entity stock was removed");
+        thePreviousReleaseStartsAgain();
+    }
+
+    private void thePreviousReleaseStartsAgain() {
+        start("r1", FIRST);
+        lead("r1");
+        var viaNext = nodes.get("r3").partition();
+        TableNode.assertWaits(viaNext.submit(NEW_KIND, WITHIN), "the kind of entity", "upgrade r1");
+        TableNode.assertWaits(
+                viaNext.submit(new Load("noted", 2, null), WITHIN), "card/noted", "upgrade r1");
+        otherMessagesPass(new Load("noted", 3, null), new Load("noted", 4, null));
+
+        nodes.remove("r1").host().close();
+        var cards = nodes.get("r3").host().entities(Ordering.class);
+        done(cards.await("noted", WITHIN, card -> card.cents() == 4));
+    }
+
+    private void otherMessagesPass(Load... held) {
+        var relay = nodes.get("r1").host().entities(Relay.class);
+        for (Load each : held) done(relay.submit(new Forward(each), WITHIN));
+        String other = "after " + held[0].card();
+        done(relay.submit(new Forward(new Load(other, 9, null)), WITHIN));
+
+        var cards =
+                RingfenceClient.get(nodes.get("r1").host().system())
+                        .entities("cards", new Cards.First());
+        done(cards.await(other, WITHIN, card -> card.cents() == 9));
+        assertThat(done(nodes.get("r1").partition().outboxes(WITHIN)))
+                .anyMatch(
+                        outbox ->
+                                outbox.name().equals("messages.held")
+                                        && outbox.events() == held.length);
     }
 
     private void aNewKindWaitsForAnOldLeader() {
@@ -131,11 +194,13 @@ class EntityRolloutTest {
         var noted = cards.submit(NEW_FIELD, ROLLOUT).toCompletableFuture();
         var sent = cards.submit(NEW_MESSAGE, ROLLOUT).toCompletableFuture();
         done(cards.submit(new Load("plain", 1, null), WITHIN));
+        otherMessagesPass(new Load("held", 1, "gift"), new Load("held", 2, null));
         assertThat(List.of(added, noted, sent)).noneMatch(each -> each.isDone());
 
         start("r3", NEXT);
 
         List.of(added, noted, sent).forEach(TableNode::done);
+        done(cards.await("held", WITHIN, card -> card.cents() == 2));
         done(stocks().await("tea", WITHIN, items -> items == 2));
         assertThat(done(cards.state("noted", WITHIN)).note()).isEqualTo("gift");
         assertThat(done(cards.state("idle", WITHIN)))
@@ -163,7 +228,7 @@ class EntityRolloutTest {
     }
 
     private void otherKeysAreRefused() {
-        start("r1", release(new Cards.OtherKeys()));
+        start("r1", release(new Cards.OtherKeys(), new Relay()));
         ReplicaHost<?, ?> host = nodes.get("r1").host();
         await(
                 () ->

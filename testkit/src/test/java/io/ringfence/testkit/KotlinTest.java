@@ -78,6 +78,11 @@ class KotlinTest {
         return checks(compiled, "EntityChecks");
     }
 
+    @TestFactory
+    Stream<DynamicNode> entityChanges() throws ClassNotFoundException {
+        return checks(compiled, "EntityChangeChecks");
+    }
+
     private static Stream<DynamicNode> checks(ClassLoader loader, String name)
             throws ClassNotFoundException {
         return Stream.of(loader.loadClass("shop." + name).getDeclaredMethods())

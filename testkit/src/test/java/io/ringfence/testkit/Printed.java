@@ -12,6 +12,10 @@ final class Printed {
 
     /** Runs the check, and returns the lines that contain those words. */
     static String about(String words, MachineCheck<?, ?, ?> check) {
+        return about(words, check::run);
+    }
+
+    static String about(String words, Runnable check) {
         PrintStream before = System.err;
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         System.setErr(new PrintStream(bytes, true, UTF_8));

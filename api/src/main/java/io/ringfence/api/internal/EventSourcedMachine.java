@@ -18,6 +18,7 @@ import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Sent;
@@ -107,6 +108,14 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         }
         return new EventSourcedMachine<>(
                 definition, commands, JsonFormat.with(stored, events), state, partition);
+    }
+
+    /** See {@link MachineOfKinds#readBy}. */
+    public EventSourcedMachine<S, C, E, R> readBy(List<TypeShape> readers) {
+        return definition instanceof MachineOfKinds<S, C, E, R> kinds
+                ? new EventSourcedMachine<>(
+                        kinds.readBy(readers), codec, events, snapshots, partition)
+                : this;
     }
 
     public static boolean isPartitioned(StateMachine<?, ?, ?> machine) {
@@ -245,7 +254,11 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         for (Object each : decision.effects().messages()) {
             int receiver = receiver(each);
             try {
-                sent.add(Sent.to(receiver, Payload.wrap(codec.encodeCommand((C) each))));
+                byte[] encoded = codec.encodeCommand((C) each);
+                sent.add(
+                        Sent.to(
+                                receiver,
+                                Payload.wrap(hooks.addressed((C) each, encoded, format))));
             } catch (Throwable e) {
                 throw failure("the command " + each.getClass().getName() + " cannot be sent", e);
             }

@@ -9,6 +9,7 @@ import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.protocol.types.TypeGraph;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -31,7 +32,8 @@ public final class MachineFormats {
                 json == null
                         ? machine.codec()
                         : new JsonCommands<>(
-                                json.command().with(stored), json.reply().with(stored));
+                                json.command().with(stored, TypeGraph.ROOT, ReleaseTypes.COMMANDS),
+                                json.reply().with(stored));
         SnapshotCodec<S> snapshots = JsonFormat.with(stored, machine.snapshots());
         return machine instanceof EventSourcedMachine<S, C, ?, R> sourced
                 ? sourced.with(stored, codec, snapshots)

@@ -40,6 +40,16 @@ public interface MachineHooks<C> {
         return event;
     }
 
+    /** What an outbox holds of an encoded message. */
+    default byte[] addressed(C message, byte[] encoded, int format) {
+        return encoded;
+    }
+
+    /** The key of a stored message, if that is known without decoding its command. */
+    default Optional<String> addressee(byte[] stored) {
+        return Optional.empty();
+    }
+
     /** Whether an event contains the resulting state, whose types must then be readable too. */
     default boolean logsStates() {
         return false;

@@ -42,7 +42,7 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
 
     @Override
     public Object decodeCommand(byte[] bytes) {
-        Field field = field(bytes);
+        Field field = field(Addressed.of(bytes).map(Addressed::command).orElse(bytes));
         if (field.name().startsWith(AWAITED)) {
             String kind = field.name().substring(AWAITED.length());
             return new Awaited(kinds.named(kind).decodeCommand(field.json()));

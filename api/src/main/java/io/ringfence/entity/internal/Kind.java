@@ -3,8 +3,11 @@ package io.ringfence.entity.internal;
 import io.ringfence.api.Codec;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.MigrationStep;
 import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.api.internal.codec.JsonEvents;
+import io.ringfence.api.internal.codec.JsonType;
 import io.ringfence.api.internal.codec.KindTypes;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
@@ -12,6 +15,7 @@ import io.ringfence.api.internal.codec.TypeWalk;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.Entity;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +27,9 @@ public final class Kind<S, C, E, R> {
     /** A value's JSON, and the value that is read from that JSON. */
     public record Written<T>(byte[] json, T read) {}
 
+    /** Starts what a watch gets in place of a state, and is followed by the reason. */
+    private static final char UNREADABLE = '!';
+
     private final Entity<S, C, E, R> entity;
     private final String name;
     private final KindTypes<S, C, E, R> types;
@@ -30,12 +37,11 @@ public final class Kind<S, C, E, R> {
     private final boolean replies;
     private final Codec<C, R> commands;
     private final EventCodec<E> events;
-    private final EventCodec<S> states;
+    private final Revisions<S> states;
+    private final Supplier<MissingFields> group;
 
-    /** A client reads a state as it reads a reply, so it ignores the fields of later releases. */
-    private final Codec<C, S> sentStates;
-
-    private Kind(Entity<S, C, E, R> entity, KindTypes<S, C, E, R> types) {
+    private Kind(
+            Entity<S, C, E, R> entity, KindTypes<S, C, E, R> types, Supplier<MissingFields> group) {
         this.entity = entity;
         this.name = entity.name();
         this.types = types;
@@ -43,8 +49,8 @@ public final class Kind<S, C, E, R> {
         this.replies = types.classOf(ReleaseTypes.REPLIES) != Void.class;
         this.commands = new JsonCommands<>(types.command(), types.reply(), true);
         this.events = new JsonEvents<>(types.event());
-        this.states = new JsonEvents<>(types.state());
-        this.sentStates = new JsonCommands<>(types.command(), types.state(), true);
+        this.states = new Revisions<>(name, types, entity.migration().steps(), group);
+        this.group = group;
     }
 
     /** Throws {@link IllegalArgumentException} if the name is invalid, or a type is missing. */
@@ -55,13 +61,17 @@ public final class Kind<S, C, E, R> {
                     "the name of %s must be 1 to 64 of the characters a-z A-Z 0-9 _ -, but is %s"
                             .formatted(entity.getClass().getName(), ValueText.of(name)));
         }
+        List<Type> all = entity.migration().steps().stream().map(MigrationStep::type).toList();
+        List<Type> former = all.subList(0, Math.max(0, all.size() - 1));
         return new Kind<>(
                 entity,
-                KindTypes.of(entity.getClass(), Entity.class, entity.json().events(Void.class)));
+                KindTypes.of(
+                        entity.getClass(), Entity.class, entity.json().events(Void.class), former),
+                () -> MissingFields.UNSHAPED);
     }
 
     Kind<S, C, E, R> with(Supplier<MissingFields> stored) {
-        return new Kind<>(entity, types.with(stored));
+        return new Kind<>(entity, types.with(stored, name), stored);
     }
 
     public Entity<S, C, E, R> entity() {
@@ -74,6 +84,10 @@ public final class Kind<S, C, E, R> {
 
     public KindTypes<S, C, E, R> types() {
         return types;
+    }
+
+    public Revisions<S> states() {
+        return states;
     }
 
     Class<?> commandClass() {
@@ -103,48 +117,55 @@ public final class Kind<S, C, E, R> {
     }
 
     C decodeCommand(byte[] json) {
-        return commands.decodeCommand(json);
+        return group.get().later().read(ReleaseTypes.COMMANDS, types.command(), json);
+    }
+
+    /** Whether stored values may have names that this release lacks. */
+    public boolean isRolledBack() {
+        return !group.get().later().isEmpty();
     }
 
     /** Decodes a stored event. */
     public E event(byte[] json) {
-        return events.decode(json);
+        return group.get().later().read(ReleaseTypes.EVENTS, types.event(), json);
     }
 
     /**
      * Decodes a stored state. Even the empty state is a new copy, so that a change in place cannot
      * reach another entity.
      */
-    public S state(byte[] json) {
-        try {
-            return states.decode(json.length == 0 ? states.encode(entity.empty()) : json);
-        } catch (IllegalArgumentException e) {
-            throw EventSourcedMachine.failure(
-                    "this release cannot read a state of the kind " + name, e);
-        }
+    public S state(String id, byte[] stored) {
+        return stored.length == 0
+                ? states.copy(id, entity.empty())
+                : states.read(id, RevisedJson.of(stored));
     }
 
     /** The state for a client, which does not know the defaults that the group has stored. */
     public EntityReply.State forClient(EntityReply.State stored) {
-        if (stored.json().length == 0 || !types.stateHasDefaults()) return stored;
+        if (stored.json().length == 0) return stored;
         return new EntityReply.State(
-                stored.id(), sentStates.encodeReply(state(stored.json())), stored.deleted());
+                stored.id(), states.forClient(stored.id(), stored.json()), stored.deleted());
+    }
+
+    /** A change that fails only the watches of its own entity, although many share a poll. */
+    public static EntityReply.State unreadable(String id, RuntimeException cause) {
+        return new EntityReply.State(id, Frames.bytes(UNREADABLE + FailureText.part(cause)), false);
     }
 
     /** Decodes the state that a client has received. */
     public S received(EntityReply.State state) {
-        return state.json().length == 0 ? entity.empty() : sentStates.decodeReply(state.json());
+        if (state.json().length == 0) return entity.empty();
+        if (state.json()[0] == UNREADABLE) {
+            throw new IllegalArgumentException(Frames.text(state.json()).substring(1));
+        }
+        return states.received(state.id(), RevisedJson.of(state.json()));
     }
 
     public Written<E> writeEvent(E event) {
         return written("event", events, event);
     }
 
-    public byte[] writeState(S state) {
-        return written("state", states, state).json();
-    }
-
-    private static <T> Written<T> written(String role, EventCodec<T> codec, T value) {
+    static <T> Written<T> written(String role, EventCodec<T> codec, T value) {
         try {
             byte[] json = codec.encode(value);
             T read = codec.decode(json);
@@ -175,11 +196,13 @@ public final class Kind<S, C, E, R> {
         List<String> problems = new ArrayList<>();
         for (String role : ReleaseTypes.ROLES) {
             if (role.equals(ReleaseTypes.REPLIES) && !replies) continue;
-            problems.addAll(TypeWalk.problems(types.of(role), "the " + role + " of " + name));
+            for (JsonType<?> type : types.revisionsOf(role)) {
+                problems.addAll(TypeWalk.problems(type, "the " + role + " of " + name));
+            }
         }
         if (!problems.isEmpty()) return problems;
         try {
-            writeState(Objects.requireNonNull(entity.empty(), "it is null"));
+            states.write(name, Objects.requireNonNull(entity.empty(), "it is null"), states.last());
             return List.of();
         } catch (RuntimeException e) {
             return List.of("the empty state of " + name + " cannot be stored: " + e.getMessage());

@@ -1,8 +1,10 @@
 package io.ringfence.entity.internal;
 
 import io.ringfence.api.Codec;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.api.internal.codec.KindTypes;
 import io.ringfence.api.internal.codec.MissingFields;
+import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.Entity;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -74,15 +76,19 @@ public final class Kinds {
         return types;
     }
 
-    /** Throws {@link KindTypes.UnknownKind} if there is none. */
+    /** Throws {@link AwaitsUpgrade} if there is none, because a later release may have it. */
     public Kind<?, ?, ?, ?> named(String name) {
         Kind<?, ?, ?, ?> kind = byName.get(name);
-        if (kind == null) throw new KindTypes.UnknownKind(name);
-        return kind;
+        if (kind != null) return kind;
+        throw AwaitsUpgrade.ofUnknown("the kind of entity " + ValueText.of(name), null);
     }
 
     public Kind<?, ?, ?, ?> ofId(String id) {
-        return named(EntityIds.kind(id));
+        try {
+            return named(EntityIds.kind(id));
+        } catch (AwaitsUpgrade e) {
+            throw e.in(id);
+        }
     }
 
     @SuppressWarnings("unchecked") // the class of the entity declares these types

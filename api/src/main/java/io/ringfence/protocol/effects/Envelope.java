@@ -15,6 +15,9 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
     /** The outbox whose dead letters are the received commands that were rejected. */
     public static final String PARKED = "messages.parked";
 
+    /** The outbox of the received commands that await an upgrade, or follow one that does. */
+    public static final String HELD = "messages.held";
+
     /** The name under which metrics show the outboxes to all receivers together. */
     public static final String ALL_RECEIVERS = "to.*";
 
@@ -23,6 +26,12 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
 
     private static final String TO = "to.";
     private static final String FROM = "from.";
+
+    /** With a key, this takes the place of the envelope while a message is held. */
+    private static final String HELD_FOR = "held for ";
+
+    /** Enough for the id of any entity. */
+    private static final int KEY_CHARS_MAX = 600;
 
     /** The outbox of the messages to that partition. */
     public static String outboxTo(int partition) {
@@ -58,10 +67,10 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
         return outbox.indexOf('.') >= 0;
     }
 
-    /** Empty for the command of a client. */
+    /** Empty for the command of a client, and for a held message. */
     public static Optional<Envelope> of(Metadata metadata) {
         String text = metadata.isEmpty() ? null : metadata.values().get(Metadata.ENVELOPE);
-        if (text == null) return Optional.empty();
+        if (text == null || text.startsWith(HELD_FOR)) return Optional.empty();
         String[] words = text.split(" ", -1);
         return Optional.of(
                 new Envelope(
@@ -78,7 +87,29 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
 
     /** The metadata of the command that caused the message. */
     public static Metadata opened(Metadata metadata) {
+        if (metadata.isEmpty()) return metadata;
         return new Metadata(metadata.values().minus(Metadata.ENVELOPE));
+    }
+
+    /**
+     * The key as entries store it: valid Unicode of limited length. If two keys have the same
+     * result, their messages only wait for each other.
+     */
+    public static String heldKey(String key) {
+        String kept = Payload.utf8(key.substring(0, Math.min(key.length(), KEY_CHARS_MAX))).utf8();
+        return kept.equals(key) ? key : kept + "..." + Integer.toHexString(key.hashCode());
+    }
+
+    /** The metadata of a message that is held for that {@link #heldKey}, until it is opened. */
+    public static Metadata holding(String key, Metadata metadata) {
+        return new Metadata(metadata.values().plus(Metadata.ENVELOPE, HELD_FOR + key));
+    }
+
+    /** The key of a held message; empty for any other metadata. */
+    public static Optional<String> heldFor(Metadata metadata) {
+        String text = metadata.isEmpty() ? null : metadata.values().get(Metadata.ENVELOPE);
+        if (text == null || !text.startsWith(HELD_FOR)) return Optional.empty();
+        return Optional.of(text.substring(HELD_FOR.length()));
     }
 
     /** The response to a message: the last message that the receiver has taken from its sender. */

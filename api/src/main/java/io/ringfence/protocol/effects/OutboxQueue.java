@@ -5,16 +5,19 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * The unacknowledged events of one outbox in the order of the log, and its dead letters. Immutable.
  */
 public final class OutboxQueue {
-    public static final OutboxQueue EMPTY = new OutboxQueue(TreePMap.empty(), TreePMap.empty(), 0);
+    public static final OutboxQueue EMPTY =
+            new OutboxQueue(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0);
 
     private static final long RETRY_MILLIS = 250;
 
@@ -23,14 +26,20 @@ public final class OutboxQueue {
 
     private final TreePMap<EventId, OutboxEvent> events;
     private final TreePMap<EventId, DeadLetter> dead;
+
+    /** The waiting events that are held messages, by key. */
+    private final TreePMap<String, TreePSet<EventId>> held;
+
     private final long sizeBytes;
 
     private OutboxQueue(
             TreePMap<EventId, OutboxEvent> events,
             TreePMap<EventId, DeadLetter> dead,
+            TreePMap<String, TreePSet<EventId>> held,
             long sizeBytes) {
         this.events = events;
         this.dead = dead;
+        this.held = held;
         this.sizeBytes = sizeBytes;
     }
 
@@ -56,28 +65,46 @@ public final class OutboxQueue {
     }
 
     OutboxQueue plus(OutboxEvent event) {
-        return new OutboxQueue(events.plus(event.id(), event), dead, sizeBytes + event.sizeBytes());
+        String key = Envelope.heldFor(event.metadata()).orElse(null);
+        return new OutboxQueue(
+                events.plus(event.id(), event),
+                dead,
+                key == null ? held : held.plus(key, heldIds(key).plus(event.id())),
+                sizeBytes + event.sizeBytes());
     }
 
     OutboxQueue plus(DeadLetter letter) {
-        return new OutboxQueue(
-                events, dead.plus(letter.event().id(), letter), sizeBytes + letter.sizeBytes());
+        long bytes = sizeBytes + letter.sizeBytes();
+        return new OutboxQueue(events, dead.plus(letter.event().id(), letter), held, bytes);
     }
 
     private OutboxQueue minus(OutboxEvent event) {
-        return new OutboxQueue(events.minus(event.id()), dead, sizeBytes - event.sizeBytes());
+        long bytes = sizeBytes - event.sizeBytes();
+        return new OutboxQueue(events.minus(event.id()), dead, unindexed(held, event), bytes);
     }
 
     private OutboxQueue minus(DeadLetter letter) {
         return new OutboxQueue(
-                events, dead.minus(letter.event().id()), sizeBytes - letter.sizeBytes());
+                events, dead.minus(letter.event().id()), held, sizeBytes - letter.sizeBytes());
+    }
+
+    private static TreePMap<String, TreePSet<EventId>> unindexed(
+            TreePMap<String, TreePSet<EventId>> index, OutboxEvent event) {
+        String key = index.isEmpty() ? null : Envelope.heldFor(event.metadata()).orElse(null);
+        if (key == null) return index;
+        TreePSet<EventId> left = index.get(key).minus(event.id());
+        return left.isEmpty() ? index.minus(key) : index.plus(key, left);
     }
 
     /** Without the waiting events up to and including that one. */
     public OutboxQueue after(EventId last) {
         long bytes = sizeBytes;
-        for (OutboxEvent each : events.headMap(last, true).values()) bytes -= each.sizeBytes();
-        return new OutboxQueue(events.tailMap(last, false), dead, bytes);
+        TreePMap<String, TreePSet<EventId>> index = held;
+        for (OutboxEvent each : events.headMap(last, true).values()) {
+            bytes -= each.sizeBytes();
+            index = unindexed(index, each);
+        }
+        return new OutboxQueue(events.tailMap(last, false), dead, index, bytes);
     }
 
     /** The outbox after an entry with that acknowledgement. */
@@ -146,6 +173,28 @@ public final class OutboxQueue {
 
     public Collection<OutboxEvent> eventsAfter(EventId last) {
         return events.tailMap(last, false).values();
+    }
+
+    /** The keys that have held messages; empty unless this is {@link Envelope#HELD}. */
+    public NavigableSet<String> heldKeys() {
+        return held.navigableKeySet();
+    }
+
+    /** The next held messages of that key, in order. */
+    public List<OutboxEvent> heldAfter(String key, EventId last, int countMax) {
+        return heldIds(key).tailSet(last, false).stream().limit(countMax).map(events::get).toList();
+    }
+
+    /** Whether that message is held, and so is an earlier one with its key. */
+    public boolean isBehindHeld(EventId id) {
+        return !held.isEmpty()
+                && get(id).flatMap(message -> Envelope.heldFor(message.metadata()))
+                        .filter(key -> id.isAfter(heldIds(key).first()))
+                        .isPresent();
+    }
+
+    private TreePSet<EventId> heldIds(String key) {
+        return held.getOrDefault(key, TreePSet.empty());
     }
 
     /** In the order in which they were published. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * A command that an entry stores for a partition.
  *
- * @param outbox see {@link Envelope#outboxTo} and {@link Envelope#PARKED}
+ * @param outbox see {@link Envelope#outboxTo}, {@link Envelope#HELD} and {@link Envelope#PARKED}
  * @param failure present for a received command that was rejected, which becomes a dead letter
  */
 public record Sent(String outbox, Payload command, Optional<DeadLetter.Cause> failure) {
@@ -14,6 +14,10 @@ public record Sent(String outbox, Payload command, Optional<DeadLetter.Cause> fa
 
     public static Sent to(int partition, Payload command) {
         return new Sent(Envelope.outboxTo(partition), command, Optional.empty());
+    }
+
+    public static Sent held(Payload command) {
+        return new Sent(Envelope.HELD, command, Optional.empty());
     }
 
     public static Sent parked(Payload command, String error) {

@@ -30,7 +30,9 @@ public enum Feature {
     /** An outbox holds an entity's event without the entity's state (ADR 0074). */
     BARE_EVENTS(5),
     /** An entry cancels all timers of an entity without naming them (ADR 0074). */
-    CANCELLED_OWNERS(5);
+    CANCELLED_OWNERS(5),
+    /** A message that awaits an upgrade is held by its receiver, so other keys pass (ADR 0069). */
+    HELD_MESSAGES(5);
 
     /** The newest data format that this build knows. */
     public static final int HIGHEST_FORMAT = values()[values().length - 1].format;

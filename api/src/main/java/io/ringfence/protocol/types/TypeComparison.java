@@ -51,6 +51,13 @@ public final class TypeComparison {
         /** Such as "the field Order.note". */
         public String subject() {
             if (name().equals(role)) return "the type of the " + role;
+            if (isOfRevision()) {
+                int at = member.indexOf(TypeGraph.REVISION);
+                return "revision "
+                        + member.substring(at + 1)
+                        + " of the state of "
+                        + member.substring(0, at);
+            }
             if (isOfEntity()) return "the kind of entity " + member;
             if (owner.equals(role)) return "the type of the " + role + " of " + member;
             return "the " + (owner.contains("[") ? Form.RECORD : form).member() + " " + name();
@@ -59,6 +66,11 @@ public final class TypeComparison {
         /** Whether the reader lacks a kind of entity. Their choice is named like its role. */
         public boolean isOfEntity() {
             return owner.equals(role) && form == Form.CHOICE && read.isEmpty();
+        }
+
+        /** Whether the member is a kind's state after a migration. */
+        public boolean isOfRevision() {
+            return owner.equals(role) && member.indexOf(TypeGraph.REVISION) >= 0;
         }
 
         /** Whether the reader lacks only the null of this field. */
@@ -92,6 +104,9 @@ public final class TypeComparison {
     private final SortedSet<String> seen = new TreeSet<>();
     private final List<Gap> gaps = new ArrayList<>();
     private final SortedMap<String, String> counterparts = new TreeMap<>();
+
+    /** By place, the reader's records that are subtypes in the written shape, as JSON strings. */
+    private final SortedMap<String, String> joined = new TreeMap<>();
 
     private TypeComparison(TypeShape written, TypeShape reader) {
         this.writtenDefaults = written.defaults();
@@ -133,6 +148,11 @@ public final class TypeComparison {
             String value = active.defaults().get(same.getValue());
             if (value != null) kept.put(same.getKey(), value);
         }
+        kept.putAll(comparison.joined);
+        // The builds before data format 5 cannot be rolled back to.
+        if (comparison.reader.types().containsKey(TypeGraph.ABSENCES)) {
+            Rollback.remember(active, kept);
+        }
         return new TypeShape(release.text(), kept);
     }
 
@@ -149,12 +169,27 @@ public final class TypeComparison {
             if (value != null) kept.put(same.getKey(), value);
             else if (!comparison.written.hasInitialValue(same.getKey())) kept.remove(same.getKey());
         }
+        kept.putAll(comparison.joined);
         return new TypeShape(group.text(), kept);
     }
 
     /** A type that several roles share has its gaps in each of them. */
     public List<Gap> gaps() {
         return List.copyOf(gaps);
+    }
+
+    /** The subtypes of the written shape that the reader has in place of their sealed type. */
+    public List<String> unsealed() {
+        return joined.values().stream().map(TypeComparison::unquoted).toList();
+    }
+
+    /** The record that an active shape had in that place before it had a sealed type there. */
+    public static Optional<String> original(TypeShape active, String place) {
+        return Optional.ofNullable(active.defaults().get(place)).map(TypeComparison::unquoted);
+    }
+
+    static String unquoted(String json) {
+        return json.substring(1, json.length() - 1);
     }
 
     /** For a written shape that is active, and so has the stored defaults. */
@@ -173,6 +208,7 @@ public final class TypeComparison {
         String to = reader.types().get(readersOwner).members().get(member);
         if (to != null) counterparts.put(owner + "." + member, readersOwner + "." + member);
         if (to == null || !reads(from, to)) {
+            if (to != null && joins(role, owner + "." + member, from, to)) return;
             Optional<String> read = Optional.ofNullable(to).map(name -> label(reader, name));
             gaps.add(new Gap(role, type.form(), owner, member, label(written, from), read));
             return;
@@ -182,6 +218,45 @@ public final class TypeComparison {
             gaps.add(new Gap(role, type.form(), owner, member, NULL, Optional.of("non-null")));
         }
         if (type.form() == Form.RECORD) compareAbsence(owner, readersOwner, member);
+        compareMembers(role, from, to);
+    }
+
+    /** Compares a record with the subtype of the same name. Returns false if there is none. */
+    private boolean joins(String role, String place, String from, String to) {
+        if (!written.commandsAndEvents().containsKey(place)
+                || !reader.commandsAndEvents().containsKey(place)) return false;
+        if (written.is(from, Form.RECORD)) {
+            Optional<String> subtype = subtype(reader, to, from);
+            subtype.ifPresent(read -> compareMembers(role, from, read));
+            return subtype.isPresent();
+        }
+        Optional<String> subtype = subtype(written, from, to);
+        if (subtype.isEmpty() || !reader.is(to, Form.RECORD)) return false;
+        String original = TypeGraph.simpleName(to);
+        joined.put(place, '"' + original + '"');
+        compareMembers(role, subtype.get(), to);
+        for (Map.Entry<String, String> each : written.types().get(from).members().entrySet()) {
+            if (each.getKey().equals(original)) continue;
+            gaps.add(
+                    new Gap(
+                            role,
+                            Form.CHOICE,
+                            from,
+                            each.getKey(),
+                            label(written, each.getValue()),
+                            Optional.empty()));
+        }
+        return true;
+    }
+
+    private static Optional<String> subtype(TypeGraph graph, String choice, String record) {
+        if (!graph.is(choice, Form.CHOICE)) return Optional.empty();
+        return Optional.ofNullable(
+                        graph.types().get(choice).members().get(TypeGraph.simpleName(record)))
+                .filter(type -> graph.is(type, Form.RECORD));
+    }
+
+    private void compareMembers(String role, String from, String to) {
         boolean nested = written.types().containsKey(from) && reader.types().containsKey(to);
         if (!nested || !seen.add(role + " " + from + " " + to)) return;
         for (Map.Entry<String, String> each : written.types().get(from).members().entrySet()) {

@@ -1,6 +1,7 @@
 package io.ringfence.protocol.types;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -38,6 +39,9 @@ public record TypeGraph(SortedMap<String, Type> types) {
     public static final String KEY = "key";
 
     public static final String VALUE = "value";
+
+    /** Separates a kind of entity from the revision of its state. No kind's name contains it. */
+    static final char REVISION = '@';
 
     /** Follows the type of a field that cannot be null. */
     private static final String NON_NULL = " non-null";
@@ -120,6 +124,40 @@ public record TypeGraph(SortedMap<String, Type> types) {
     /** The type of each role that has a shape. */
     public SortedMap<String, String> roles() {
         return types.containsKey(ROOT) ? types.get(ROOT).members() : Collections.emptySortedMap();
+    }
+
+    /** The member of the choice of states that has this revision of a kind's state (ADR 0079). */
+    public static String revision(String kind, int revision) {
+        return revision == 1 ? kind : kind + REVISION + revision;
+    }
+
+    /**
+     * The types that a record may leave for a sealed type, by their places, such as {@code
+     * commands.stock}. A state machine without events has none, because its log stores commands as
+     * the clients wrote them.
+     */
+    public SortedMap<String, String> commandsAndEvents() {
+        SortedMap<String, String> all = new TreeMap<>();
+        if (!roles().containsKey("events")) return all;
+        for (String role : List.of("commands", "events")) {
+            String type = roles().get(role);
+            if (role.equals(type)) {
+                types.get(role).members().forEach((kind, own) -> all.put(role + "." + kind, own));
+            } else if (type != null) {
+                all.put(ROOT + "." + role, type);
+            }
+        }
+        return all;
+    }
+
+    /** The simple name of a type's class, such as {@code Take} for {@code stock:Take#2}. */
+    public static String simpleName(String type) {
+        return type.replaceAll("^.*:|#.*$", "");
+    }
+
+    /** False for a plain value. */
+    public boolean is(String type, Form form) {
+        return types.containsKey(type) && types.get(type).form() == form;
     }
 
     public Absence absence(String owner, String field) {

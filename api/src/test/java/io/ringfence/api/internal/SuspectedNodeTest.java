@@ -11,6 +11,7 @@ import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +26,7 @@ class SuspectedNodeTest {
     @BeforeEach
     void connect() {
         service = member.connecting().replyTo();
-        service.tell(new ClientWire.Connected(gateway.getRef(), true, true));
+        service.tell(new ClientWire.Connected(gateway.getRef(), true, true, List.of()));
     }
 
     @AfterEach
@@ -56,7 +57,7 @@ class SuspectedNodeTest {
     void aSuspectThatIsAliveCompletesItsRequests() {
         CompletableFuture<Outcome<Payload>> write = member.ask(HostingMember.COMMAND);
         long id = gateway.expectMessageClass(ClientWire.Request.class).id();
-        suspect().tell(new ClientWire.Connected(gateway.getRef(), true, false));
+        suspect().tell(new ClientWire.Connected(gateway.getRef(), true, false, List.of()));
         // The next request goes to that node again.
         member.ask(HostingMember.COMMAND);
         gateway.expectMessageClass(ClientWire.Request.class);
@@ -71,9 +72,9 @@ class SuspectedNodeTest {
         long id = gateway.expectMessageClass(ClientWire.Request.class).id();
         ActorRef<ClientWire.ToService> answer = suspect();
         // A message that the node sent before it exited does not prove that it is alive.
-        service.tell(new ClientWire.Connected(gateway.getRef(), true, true));
+        service.tell(new ClientWire.Connected(gateway.getRef(), true, true, List.of()));
         TestProbe<ClientWire.ToNode> next = member.gateway();
-        answer.tell(new ClientWire.Connected(next.getRef(), true, false));
+        answer.tell(new ClientWire.Connected(next.getRef(), true, false, List.of()));
         assertThat(next.expectMessageClass(ClientWire.Request.class).id()).isEqualTo(id);
         gateway.expectNoMessage(Duration.ofMillis(100));
     }
@@ -81,7 +82,7 @@ class SuspectedNodeTest {
     /** A new process at that address would not know the service, and would not notify it. */
     @Test
     void anIdleServiceReconnectsToANodeThatWasReportedDead() {
-        suspect().tell(new ClientWire.Connected(gateway.getRef(), true, true));
+        suspect().tell(new ClientWire.Connected(gateway.getRef(), true, true, List.of()));
         long before;
         long last = System.nanoTime();
         do {

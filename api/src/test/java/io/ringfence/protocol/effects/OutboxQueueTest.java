@@ -14,8 +14,8 @@ class OutboxQueueTest {
 
     private OutboxQueue outbox =
             OutboxQueue.EMPTY
-                    .plus(new OutboxEvent(A, 5, Payload.utf8("a"), 7))
-                    .plus(new OutboxEvent(B, 5, Payload.utf8("b"), 7));
+                    .plus(new OutboxEvent(A, 5, Payload.utf8("a"), 7, Metadata.NONE))
+                    .plus(new OutboxEvent(B, 5, Payload.utf8("b"), 7, Metadata.NONE));
     private long index = 1;
 
     private void apply(Kind kind, EventId event) {
@@ -38,7 +38,7 @@ class OutboxQueueTest {
         assertThat(outbox.deadLetters()).isEmpty();
         assertThat(outbox.events())
                 .extracting(OutboxEvent::first)
-                .containsExactly(new OutboxEvent(A, 5, Payload.utf8("a"), 7));
+                .containsExactly(new OutboxEvent(A, 5, Payload.utf8("a"), 7, Metadata.NONE));
     }
 
     @Test

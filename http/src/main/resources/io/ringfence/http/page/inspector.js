@@ -72,14 +72,16 @@ function entryRow(e) {
     ...(e.received ? [] : ["acknowledged"]), "metadata"])]);
 }
 
+const HELD = "messages.held";
+
 const nameOf = partition => group === null ? "partition " + partition : group + "-" + partition;
 
 function messages({ received, sent = [] }) {
   const line = (...parts) => el("small", { class: "message" }, ...parts);
   const from = received ? [line("← received from " + nameOf(received.from)
     + ", entry " + received.id.replace(/\.\d+$/, ""))] : [];
-  return [...from, ...sent.map(({ to, entity: id, command }) => to === undefined
-    ? line("parked ", json(command))
+  return [...from, ...sent.map(({ outbox, to, entity: id, command }) => to === undefined
+    ? line(outbox === HELD ? "held " : "parked ", json(command))
     : line("→ sent to ", id ? entityLink(id) : nameOf(to), " ", json(command)))];
 }
 
@@ -96,7 +98,8 @@ function showEntity(e) {
   const state = e.exists ? button("State", () => choose(STATE, e.path), { class: "link" }) : "Empty state";
   const timer = t => row([header("Timer"), time(t.time), el("td", {}, t.key)],
     t.failures ? notes(t, ["failures"]) : []);
-  const message = m => row([header(m.givenUp ? "Parked message" : "Waiting message"), time(m.time),
+  const fate = m => m.givenUp ? "Parked" : m.outbox === HELD ? "Held" : "Waiting";
+  const message = m => row([header(fate(m) + " message"), time(m.time),
     el("td", {}, json(m.event), el("small", {}, "to ", entityLink(m.entity ?? e.entity)))],
   m.givenUp ? [el("span", {}, el("span", { class: "bad" }, m.error), " ", ...letterChanges(m.outbox, m))] : []);
   const rest = (more, what) => more ? [row([header("…"), none(), el("td", {}, "more " + what)])] : [];

@@ -40,11 +40,11 @@ function role(row, node) {
   return ["missing", row.leader ? "behind" : "no leader"];
 }
 
-function backlog({ waiting, ageMillis, parked, waitsFor }) {
-  const held = waitsFor.length ? ", held up by " + waitsFor.join(", ") : "";
-  return el("td", { class: ageMillis >= LATE_MILLIS || parked ? "warn" : null },
-    (waiting ? count(waiting) + " for " + span(ageMillis) + held : "–")
-    + (parked ? "; " + count(parked) + " parked" : ""));
+function backlog({ waiting, ageMillis, held, parked, waitsFor }) {
+  const by = waitsFor.length ? ", held up by " + waitsFor.join(", ") : "";
+  return el("td", { class: ageMillis >= LATE_MILLIS || held || parked ? "warn" : null },
+    [waiting && count(waiting) + " for " + span(ageMillis) + by, held && count(held) + " held",
+      parked && count(parked) + " parked"].filter(Boolean).join("; ") || "–");
 }
 
 function line(row, nodes, root) {

@@ -79,7 +79,7 @@ public record Shops(TestCluster cluster) {
     void verifyThatTheEarlierReleaseIsRefused(String replica) {
         Node refused = cluster.node(replica);
         assertThat(refused.process().exitCode(TestCluster.FORMING)).isOne();
-        assertThat(refused.hasLogged("the field Reserve.customer was removed")).isTrue();
+        assertThat(refused.hasLogged("this is a rollback to version 1")).isTrue();
         cluster.awaitLeaderNode();
         for (Node node : cluster.others(replica)) {
             submit(node.replica(), ShopLoad.reserve("meanwhile at " + node.replica(), 1)).done();

@@ -15,9 +15,13 @@ import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.entity.internal.store.EntitySnapshots;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.types.TypeGraph;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,14 +38,18 @@ public final class EntityMachine
     private final Kinds kinds;
     private final boolean logsAllEvents;
 
-    private EntityMachine(Kinds kinds, boolean logsAllEvents) {
+    /** The revision in which each kind's states are stored, if other nodes may lack the last. */
+    private final Map<String, Integer> revisions;
+
+    private EntityMachine(Kinds kinds, boolean logsAllEvents, Map<String, Integer> revisions) {
+        this.revisions = revisions;
         this.kinds = kinds;
         this.logsAllEvents = logsAllEvents;
     }
 
     /** Throws {@link IllegalArgumentException} if the kinds cannot share a group. */
     public static EntityMachine of(List<? extends Entity<?, ?, ?, ?>> kinds) {
-        return new EntityMachine(Kinds.of(kinds), true);
+        return new EntityMachine(Kinds.of(kinds), true, Map.of());
     }
 
     /** Empty unless the state machine is that of a group of entities. */
@@ -53,7 +61,7 @@ public final class EntityMachine
      * An equal state machine for a node without an inspector, which alone reads the other events.
      */
     public EntityMachine loggingOnlyPublishedEvents() {
-        return new EntityMachine(kinds, false);
+        return new EntityMachine(kinds, false, revisions);
     }
 
     public Kinds kinds() {
@@ -75,8 +83,12 @@ public final class EntityMachine
             EntityMap entities, Context context, Object command) {
         if (command instanceof Awaited awaited) return decideAwaited(entities, context, awaited);
         Kind<?, ?, ?, ?> kind = kinds.taking(command);
-        return new LoadedEntity<>(kind, kind.idOf(command), entities, logsAllEvents)
-                .decide(context, command);
+        return loaded(kind, kind.idOf(command), entities).decide(context, command);
+    }
+
+    private LoadedEntity<?, ?, ?, ?> loaded(Kind<?, ?, ?, ?> kind, String id, EntityMap entities) {
+        int revision = revisions.getOrDefault(kind.name(), kind.states().last());
+        return new LoadedEntity<>(kind, id, entities, logsAllEvents, revision);
     }
 
     private Decision<EntityEvent, EntityReply> decideAwaited(
@@ -98,8 +110,7 @@ public final class EntityMachine
     public Decision<EntityEvent, EntityReply> onTimer(
             EntityMap entities, Context context, String timer) {
         String id = EntityIds.ownerOf(timer);
-        return new LoadedEntity<>(kinds.ofId(id), id, entities, logsAllEvents)
-                .onTimer(context, EntityIds.nameOf(timer));
+        return loaded(kinds.ofId(id), id, entities).onTimer(context, EntityIds.nameOf(timer));
     }
 
     @Override
@@ -142,8 +153,16 @@ public final class EntityMachine
         }
         return change ->
                 change instanceof EntityReply.State state && follow.matches(state.id())
-                        ? Optional.of(kinds.ofId(state.id()).forClient(state))
+                        ? Optional.of(forWatch(state))
                         : Optional.empty();
+    }
+
+    private EntityReply forWatch(EntityReply.State state) {
+        try {
+            return kinds.ofId(state.id()).forClient(state);
+        } catch (IllegalArgumentException e) {
+            return Kind.unreadable(state.id(), e);
+        }
     }
 
     @Override
@@ -191,15 +210,16 @@ public final class EntityMachine
         }
         if (value instanceof EntityEvent event) {
             Kind<?, ?, ?, ?> kind = kinds.ofId(event.id());
-            Object own = null;
-            if (event.hasEvent() && role.equals(ReleaseTypes.EVENTS)) {
-                own = kind.event(event.event());
-            } else if (role.equals(ReleaseTypes.STATE)
-                    && isChange(event)
-                    && event.value().length > 0) {
-                own = kind.state(StoredEntity.of(event.value()).state());
+            if (role.equals(ReleaseTypes.STATE) && isChange(event) && event.value().length > 0) {
+                RevisedJson state = RevisedJson.of(StoredEntity.of(event.value()).state());
+                return Optional.of(
+                        new KindTypes.Part(
+                                TypeGraph.revision(kind.name(), state.revision()),
+                                kind.states().decode(event.id(), state)));
             }
-            return Optional.of(new KindTypes.Part(kind.name(), own));
+            boolean logged = event.hasEvent() && role.equals(ReleaseTypes.EVENTS);
+            return Optional.of(
+                    new KindTypes.Part(kind.name(), logged ? kind.event(event.event()) : null));
         }
         return role.equals(ReleaseTypes.COMMANDS)
                 ? Optional.of(new KindTypes.Part(kinds.taking(value).name(), value))
@@ -241,6 +261,17 @@ public final class EntityMachine
     }
 
     @Override
+    public byte[] addressed(Object message, byte[] encoded, int format) {
+        if (!Feature.HELD_MESSAGES.isActive(format)) return encoded;
+        return new Addressed(key(message), encoded).bytes();
+    }
+
+    @Override
+    public Optional<String> addressee(byte[] stored) {
+        return Addressed.of(stored).map(Addressed::id);
+    }
+
+    @Override
     public boolean logsStates() {
         return true;
     }
@@ -257,7 +288,14 @@ public final class EntityMachine
 
     @Override
     public EntityMachine with(Supplier<MissingFields> stored) {
-        return new EntityMachine(kinds.with(stored), logsAllEvents);
+        return new EntityMachine(kinds.with(stored), logsAllEvents, revisions);
+    }
+
+    @Override
+    public EntityMachine readBy(List<TypeShape> readers) {
+        Map<String, Integer> known = new HashMap<>();
+        kinds.all().forEach(kind -> known.put(kind.name(), kind.states().lastOf(readers)));
+        return new EntityMachine(kinds, logsAllEvents, known);
     }
 
     private List<Entity<?, ?, ?, ?>> entities() {

@@ -23,12 +23,21 @@ final class LoadedEntity<S, C, E, R> {
     private final S state;
     private final boolean logsAllEvents;
 
-    LoadedEntity(Kind<S, C, E, R> kind, String id, EntityMap entities, boolean logsAllEvents) {
+    /** In which the new state is stored. */
+    private final int revision;
+
+    LoadedEntity(
+            Kind<S, C, E, R> kind,
+            String id,
+            EntityMap entities,
+            boolean logsAllEvents,
+            int revision) {
+        this.revision = revision;
         this.logsAllEvents = logsAllEvents;
         this.kind = kind;
         this.id = id;
         this.stored = StoredEntity.of(entities.get(id));
-        this.state = kind.state(stored.state());
+        this.state = kind.state(id, stored.state());
     }
 
     Decision<EntityEvent, EntityReply> decide(Context context, Object command) {
@@ -92,7 +101,7 @@ final class LoadedEntity<S, C, E, R> {
             after = requireNonNull(kind.entity().apply(after, event.read()), "apply returned null");
             if (logged) last = event.json();
         }
-        byte[] value = new StoredEntity(kind.writeState(after), timers).value();
+        byte[] value = new StoredEntity(kind.states().write(id, after, revision), timers).value();
         events.add(new EntityEvent(id, last, write, value));
         return events;
     }

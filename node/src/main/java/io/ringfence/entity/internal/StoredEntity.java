@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * What a replica stores of one entity.
  *
- * @param state its JSON; empty before the first event
+ * @param state its {@link RevisedJson}; empty before the first event
  * @param timers the names of its waiting timers, in order, so that a deletion can cancel them
  */
 public record StoredEntity(byte[] state, List<String> timers) {

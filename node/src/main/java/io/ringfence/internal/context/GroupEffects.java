@@ -268,6 +268,8 @@ public final class GroupEffects {
         if (outbox.equals(Envelope.ALL_RECEIVERS)) return allReceivers();
         OutboxQueue queue = applied.outbox(outbox);
         Optional<Failure> failure = Optional.ofNullable(failures.get(outbox));
+        Optional<String> error = failure.map(Failure::error);
+        boolean holds = outbox.equals(Envelope.HELD) && queue.size() > 0;
         return new OutboxStatus(
                 outbox,
                 queue.size(),
@@ -276,7 +278,7 @@ public final class GroupEffects {
                 queue.oldest().map(e -> since(e.stampMillis())).orElse(0L),
                 handled.contains(outbox) || Envelope.holdsCommands(outbox),
                 failure.map(Failure::count).orElse(0),
-                failure.map(Failure::error),
+                holds ? Optional.of(UpgradeText.held(queue, error)) : error,
                 queue.oldest().map(e -> e.id().position()),
                 failure.flatMap(Failure::stopped),
                 calls.values().stream()

@@ -4,6 +4,7 @@ import io.ringfence.api.Codec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.codec.MappedSnapshots;
 import io.ringfence.api.internal.codec.MissingFields;
@@ -13,10 +14,13 @@ import io.ringfence.protocol.Program;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.message.Local.GroupRelease;
+import io.ringfence.protocol.types.Rollback;
 import io.ringfence.protocol.types.TypeComparison;
 import io.ringfence.protocol.types.TypeReaders;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -24,6 +28,9 @@ import java.util.function.Supplier;
 
 /** The release that this node runs, and the shape in its replica's log (ADR 0072). Thread-safe. */
 public final class GroupTypes {
+    /** A status has to fit into one message. */
+    private static final int REFUSED_MAX = 8;
+
     private record Stored(TypeShape shape, TypeGate gate) {}
 
     private final Program program;
@@ -39,6 +46,8 @@ public final class GroupTypes {
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private final CompletableFuture<Void> checked = new CompletableFuture<>();
     private volatile Stored stored;
+    private volatile boolean rolledBack;
+    private final Set<String> refusedEntities = new LinkedHashSet<>();
 
     /**
      * The state machine with codecs that follow {@link #missing}; null unless its types have
@@ -115,10 +124,17 @@ public final class GroupTypes {
      * The state machine with codecs that know the defaults which the group has stored (ADR 0073).
      */
     public <S, C, R> StateMachine<S, C, R> withDefaults(StateMachine<S, C, R> machine) {
-        if (!release.hasDefaults()) return machine;
+        if (!release.followsGroup()) return machine;
         StateMachine<S, C, R> following = MachineFormats.with(() -> missing, machine);
         if (data.hasDefaults()) bound = following;
         return following;
+    }
+
+    /** The state machine for the data of a replica with that shape, which has not started. */
+    public <S, C, R> StateMachine<S, C, R> withDefaults(
+            StateMachine<S, C, R> machine, TypeShape shape) {
+        MissingFields then = release.missingFields(shape);
+        return MachineFormats.with(() -> then, machine);
     }
 
     /** The codec for a snapshot with that shape, which the replica's log does not have yet. */
@@ -132,7 +148,9 @@ public final class GroupTypes {
     private TypeShape newest(TypeShape own) {
         TypeShape all = groupRelease().map(GroupRelease::shape).orElse(TypeShape.NONE);
         if (all.isEmpty() || all.hasTypesOf(own)) return own;
-        return own.isEmpty() || release.additions(all).size() < release.additions(own).size()
+        return own.isEmpty()
+                        || (Rollback.is(release.shape(), all) && !Rollback.follows(own, all))
+                        || release.additions(all).size() < release.additions(own).size()
                 ? TypeComparison.followed(all, own)
                 : own;
     }
@@ -143,7 +161,7 @@ public final class GroupTypes {
      */
     @SuppressWarnings("ReferenceEquality") // each write passes here, and the log keeps its instance
     public boolean followDefaults(TypeShape own) {
-        if (!release.hasDefaults()) return false;
+        if (!release.followsGroup()) return false;
         TypeShape all = groupRelease().map(GroupRelease::shape).orElse(TypeShape.NONE);
         if (own == seenInLog && all == seenInGroup) return false;
         seenInLog = own;
@@ -154,11 +172,36 @@ public final class GroupTypes {
         MissingFields after = release.missingFields(shape);
         defaultsOf = shape;
         missing = shape.isEmpty() ? MissingFields.UNSHAPED : after;
-        if (bound == null) return false;
-        // Which fields the JSON leaves out depends on the defaults.
-        written = MachineFormats.types(bound);
-        stored = new Stored(stored.shape(), written.gate(List.of(stored.shape())));
-        return !before.equals(after);
+        rolledBack = Rollback.is(release.shape(), shape);
+        if (bound != null) {
+            // Which fields the JSON leaves out depends on the defaults.
+            written = MachineFormats.types(bound);
+            stored = new Stored(stored.shape(), written.gate(List.of(stored.shape())));
+        }
+        return data.followsGroup() && !before.readsLike(after);
+    }
+
+    /** Whether the group has activated a later release than this one (ADR 0081). */
+    public boolean isRolledBack() {
+        return rolledBack;
+    }
+
+    /** What the later release has added, such as "the field Order.note". */
+    public List<String> laterNames() {
+        return missing.later().described();
+    }
+
+    /** Remembers the entity of a request that a rollback holds up. */
+    public synchronized void refused(AwaitsUpgrade failure) {
+        if (rolledBack) failure.entity().ifPresent(refusedEntities::add);
+        if (refusedEntities.size() > REFUSED_MAX) {
+            refusedEntities.remove(refusedEntities.iterator().next());
+        }
+    }
+
+    /** The ids of the last few entities that this replica has {@link #refused}. */
+    public synchronized List<String> refusedEntities() {
+        return List.copyOf(refusedEntities);
     }
 
     /** Whether this release can read the data of a group with that shape. */
@@ -166,16 +209,30 @@ public final class GroupTypes {
         return release.refusals(shape).isEmpty();
     }
 
-    /** The replica's log has that shape now. Returns false if the release is refused. */
+    /** The replica's log has that shape and version. Returns false if the release is refused. */
     @SuppressWarnings("ReferenceEquality") // each write passes here, and the log keeps its instance
-    public boolean follow(TypeShape shape) {
+    public boolean follow(TypeShape shape, int version) {
         if (shape != stored.shape()) {
             stored = new Stored(shape, written.gate(List.of(shape)));
-            List<String> reasons = release.refusals(shape);
-            if (!reasons.isEmpty()) refuse(String.join("; ", reasons));
+            whyRefused(shape, version).ifPresent(this::refuse);
         }
         checked.complete(null);
         return !refusal.isDone();
+    }
+
+    private Optional<String> whyRefused(TypeShape shape, int version) {
+        boolean rollback = Rollback.is(release.shape(), shape);
+        if (rollback && version > program.version()) {
+            return Optional.of(
+                    ("this is a rollback to version %d of the state machine, but the group has"
+                         + " activated version %d. Start the later release again. To undo its"
+                         + " behavior, deploy the earlier rules with the later version() and types")
+                            .formatted(program.version(), version));
+        }
+        List<String> reasons = release.refusals(shape);
+        if (reasons.isEmpty()) return Optional.empty();
+        String otherwise = ". If this is a rollback, start the later release again";
+        return Optional.of(String.join("; ", reasons) + (rollback ? "" : otherwise));
     }
 
     /** Refuses the release, and returns true, if it may have retired what it cannot decode. */

@@ -10,7 +10,8 @@ import java.util.function.ToIntFunction;
 public final class ReleaseGauges {
     private ReleaseGauges() {}
 
-    public static void register(MeterFactory meters, PublishedState published, Program own) {
+    public static void register(MeterFactory meters, PublishedState published, GroupTypes types) {
+        Program own = types.program(false);
         meters.with("version", Integer.toString(own.version()))
                 .with("shape", own.shape().toString())
                 .with("format", Integer.toString(own.format()))
@@ -21,8 +22,14 @@ public final class ReleaseGauges {
                         () -> 1);
         meters.gauge(
                 "ringfence.release.pending",
-                "1 while this node's release is not the active one.",
-                of(published, log -> own.isSameRelease(active(log)) ? 0 : 1));
+                "1 while this node's release waits for its activation.",
+                of(
+                        published,
+                        log -> types.isRolledBack() || own.isSameRelease(active(log)) ? 0 : 1));
+        meters.gauge(
+                "ringfence.release.rolled.back",
+                "1 while this node's release is from before the active one.",
+                () -> types.isRolledBack() ? 1 : 0);
         meters.gauge(
                 "ringfence.active.version",
                 "The active state machine version.",

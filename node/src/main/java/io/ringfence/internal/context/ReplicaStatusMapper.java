@@ -31,6 +31,9 @@ public final class ReplicaStatusMapper {
 
     private static final int DIGEST_DIGITS = 12;
 
+    /** A status has to fit into one message. */
+    private static final int LATER_NAMES_MAX = 32;
+
     private final GroupContext shared;
     private final String node;
     private final ThisProcess process;
@@ -111,7 +114,10 @@ public final class ReplicaStatusMapper {
                 s.log().format(),
                 own.shape().id(),
                 s.log().shape().id(),
-                own.manual());
+                own.manual(),
+                shared.types().isRolledBack(),
+                shared.types().laterNames().stream().limit(LATER_NAMES_MAX).toList(),
+                shared.types().refusedEntities());
     }
 
     private static NamedMembers members(ReplicaState s, Founding founding) {

@@ -1,6 +1,8 @@
 package io.ringfence.internal.context;
 
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.protocol.effects.EncodedDecision;
@@ -45,8 +47,7 @@ public record TypeLimits(TypeReaders readers, TypeGate gate, boolean retiring) {
 
     /** Present if the command that the leader failed to decode may be one of a later release. */
     public Optional<String> ofUndecodable(Throwable failure) {
-        // A message stays with its sender, whose next release is then refused. A parked one might
-        // be noticed by no node.
+        // The previous release can still decide the command, if the operator goes back to it.
         if (retiring) {
             return Optional.of(
                     "the leader's release cannot read the command, and has names in retired() that"
@@ -60,6 +61,15 @@ public record TypeLimits(TypeReaders readers, TypeGate gate, boolean retiring) {
                                         + name
                                         + ": upgrade "
                                         + String.join(", ", readers.alike()));
+    }
+
+    /** For a decision that could not read its entity, or not store it for all readers. */
+    public String of(AwaitsUpgrade failure) {
+        return FailureText.of(failure)
+                + ": "
+                + (failure.unknown().isPresent()
+                        ? "upgrade " + String.join(", ", readers.alike())
+                        : readers.remedy());
     }
 
     private Optional<String> why(String subject, String role, Object value) {

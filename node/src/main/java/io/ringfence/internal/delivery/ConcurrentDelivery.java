@@ -3,6 +3,7 @@ package io.ringfence.internal.delivery;
 import io.ringfence.LeaderTask.Leadership;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.Deliveries.Delivery;
@@ -57,6 +58,10 @@ final class ConcurrentDelivery<E, C> {
     private final Deliveries deliveries = new Deliveries();
     private final long startNanos = System.nanoTime();
     private EventId added = EventId.ZERO;
+
+    /** An event whose key only a later release can tell. No event passes it while it waits. */
+    private EventId barrier = EventId.ZERO;
+
     private int calling;
     private int uncommitted;
     private long loggedNanos = -LOG_EVERY_NANOS;
@@ -112,6 +117,7 @@ final class ConcurrentDelivery<E, C> {
     private void step() throws InterruptedException {
         OutboxQueue queue = queue();
         for (OutboxEvent each : queue.eventsAfter(added)) {
+            if (queue.contains(barrier)) break;
             deliveries.add(each, keyOf(each));
             added = each.id();
         }
@@ -152,6 +158,9 @@ final class ConcurrentDelivery<E, C> {
     private Object keyOf(OutboxEvent event) {
         try {
             return policy.keyOf(codec.decode(event));
+        } catch (AwaitsUpgrade e) {
+            barrier = event.id();
+            return barrier;
         } catch (Throwable e) {
             return UNKNOWN_KEY;
         }
@@ -256,10 +265,16 @@ final class ConcurrentDelivery<E, C> {
 
     /** {@code thrown} is null if the handler has returned. */
     private void failed(Delivery delivery, Throwable thrown, String error) {
+        if (thrown instanceof AwaitsUpgrade later) {
+            // No fault of the event, so it uses up no attempt.
+            String why = run.awaitsUpgrade(later, delivery.id().equals(barrier));
+            report(delivery, why);
+            retry(delivery, IDLE, why, null);
+            return;
+        }
         delivery.failures++;
         report(delivery, error);
         Optional<Duration> pause = policy.pauseAfter(delivery.failures, thrown);
-        String line = error.replaceAll("[\\p{Cc}\\v]", " ");
         if (pause.isEmpty()) {
             LOG.warn(
                     "the outbox {} of group {} gives up event {} after attempt {}, and keeps it as"
@@ -268,7 +283,7 @@ final class ConcurrentDelivery<E, C> {
                     group(),
                     delivery.event.firstId(),
                     delivery.failures,
-                    line);
+                    line(error));
             DeadLetter.Cause cause = new DeadLetter.Cause(delivery.failures, error);
             acknowledge(
                     delivery,
@@ -276,7 +291,15 @@ final class ConcurrentDelivery<E, C> {
                     Optional.empty());
             return;
         }
-        pause(delivery, pause.get());
+        retry(delivery, pause.get(), error, thrown);
+    }
+
+    private static String line(String error) {
+        return error.replaceAll("[\\p{Cc}\\v]", " ");
+    }
+
+    private void retry(Delivery delivery, Duration pause, String error, Throwable thrown) {
+        pause(delivery, pause);
         if (nowNanos() - loggedNanos < LOG_EVERY_NANOS) return;
         loggedNanos = nowNanos();
         LOG.warn(
@@ -285,8 +308,8 @@ final class ConcurrentDelivery<E, C> {
                 outbox.name(),
                 group(),
                 delivery.id(),
-                pause.get().toMillis(),
-                line,
+                pause.toMillis(),
+                line(error),
                 thrown);
     }
 

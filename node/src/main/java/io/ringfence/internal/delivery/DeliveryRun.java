@@ -1,7 +1,9 @@
 package io.ringfence.internal.delivery;
 
 import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
@@ -68,6 +70,17 @@ public final class DeliveryRun {
         String advice = why + ", run: ringfence outbox accept " + outbox;
         LOG.error("the outbox {} of group {} has stopped: {}", outbox, shared.group(), advice);
         effects.stopped(outbox, failures, advice, kind);
+    }
+
+    /** Notes the entity of an event that only a later release can read. Returns the advice. */
+    String awaitsUpgrade(AwaitsUpgrade failure, boolean holdsUpAll) {
+        shared.types().refused(failure);
+        return FailureText.part(failure)
+                + ". Roll forward to deliver the event"
+                + (holdsUpAll
+                        ? ", or give it up with ringfence outbox skip. All later events wait behind"
+                                + " it"
+                        : ". Only the later events with its key wait behind it");
     }
 
     /** Passes the result to the handler on the run's thread. */

@@ -5,6 +5,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.client.Requester;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.outbox.Outbox;
@@ -308,6 +309,10 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
             stop(mismatch);
             return;
         }
+        if (thrown instanceof AwaitsUpgrade later) {
+            pause(subject + ": " + run.awaitsUpgrade(later, true), null, over);
+            return;
+        }
         pause(subject + ": " + FailureText.withClass(thrown), failures == 0 ? thrown : null, over);
     }
 
@@ -337,7 +342,7 @@ public final class OutboxDelivery<E, C> implements LeaderTask {
                 outbox.name(),
                 shared.group(),
                 pause.toMillis(),
-                why.replaceAll("\\R", " "),
+                why.replaceAll("[\\p{Cc}\\v]", " "),
                 thrown);
         if (effects.await(over, pause) && positionChecked) succeeded();
     }

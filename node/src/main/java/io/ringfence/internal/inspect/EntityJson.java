@@ -52,14 +52,24 @@ record EntityJson(EntityMachine machine) {
         EntryEffects effects = decided.effects();
         return effects.fired()
                 .or(() -> effects.scheduled().stream().findFirst().map(timer -> timer.key()))
-                .map(EntityIds::ownerOf);
+                .map(EntityIds::ownerOf)
+                .or(() -> heldFor(effects));
+    }
+
+    private Optional<String> heldFor(EntryEffects effects) {
+        return effects.sent().stream()
+                .filter(sent -> sent.outbox().equals(Envelope.HELD))
+                .findFirst()
+                .flatMap(sent -> idOf(sent.outbox(), sent.command()));
     }
 
     /** The entity that has published an event, or that a message is for. */
     Optional<String> idOf(String outbox, Payload stored) {
         if (!Envelope.holdsCommands(outbox)) return Optional.of(event(stored).id());
         try {
-            return Optional.of(machine.key(machine.codec().decodeCommand(stored.toByteArray())));
+            byte[] bytes = stored.toByteArray();
+            return machine.addressee(bytes)
+                    .or(() -> Optional.of(machine.key(machine.codec().decodeCommand(bytes))));
         } catch (RuntimeException e) {
             // The list of its outbox shows such a message with its bytes and the reason.
             return Optional.empty();

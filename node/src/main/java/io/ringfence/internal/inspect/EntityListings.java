@@ -4,6 +4,7 @@ import static io.ringfence.internal.inspect.ValueJson.JSON;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.api.internal.FailureText;
 import io.ringfence.entity.internal.EntityIds;
 import io.ringfence.entity.internal.StoredEntity;
 import io.ringfence.entity.internal.store.EntityMap;
@@ -63,16 +64,20 @@ record EntityListings(
                 .decoded(Payload.wrap(StoredEntity.of(stored).state()), bytes -> decode(id, bytes));
     }
 
-    /** The state of the entity that a path leads into. */
+    /** The state of the entity that a path leads into, or why it cannot be read. */
     Object stateAt(Listing listing) {
         String id = listing.entityOfPath();
         byte[] stored = map().get(id);
         if (stored == null) throw listing.missing();
-        return decode(id, StoredEntity.of(stored).state());
+        try {
+            return decode(id, StoredEntity.of(stored).state());
+        } catch (RuntimeException e) {
+            return Map.of("undecodable", FailureText.withClass(e));
+        }
     }
 
     private Object decode(String id, byte[] state) {
-        return entities().machine().kinds().ofId(id).state(state);
+        return entities().machine().kinds().ofId(id).state(id, state);
     }
 
     /** The entity's state and timers. The items are its entries, the newest first. */
@@ -113,8 +118,8 @@ record EntityListings(
     }
 
     /**
-     * The parked and waiting messages to the entity, and the waiting ones that its entries have
-     * sent.
+     * The held, parked and waiting messages to the entity, and the waiting ones that its entries
+     * have sent.
      */
     ObjectNode messages(String id, Page page) {
         Stream<Supplier<Page.Item>> found =

@@ -91,6 +91,11 @@ public final class Inspector {
         };
     }
 
+    /** Whether the group may have kinds of entity that this node's release lacks. */
+    public boolean isRolledBack() {
+        return shared.types().isRolledBack();
+    }
+
     public boolean hasEntities() {
         return json.entities().isPresent();
     }

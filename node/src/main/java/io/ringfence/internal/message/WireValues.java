@@ -207,7 +207,10 @@ final class WireValues {
                         .setFormat(s.format())
                         .setKnownShape(s.knownShape())
                         .setShape(s.shape())
-                        .setManual(s.manual());
+                        .setManual(s.manual())
+                        .setRolledBack(s.rolledBack())
+                        .addAllLaterNames(s.laterNames())
+                        .addAllRefusedEntities(s.refusedEntities());
         s.halted().ifPresent(record::setHalted);
         return record.build();
     }
@@ -223,7 +226,10 @@ final class WireValues {
                 r.getFormat(),
                 r.getKnownShape(),
                 r.getShape(),
-                r.getManual());
+                r.getManual(),
+                r.getRolledBack(),
+                List.copyOf(r.getLaterNamesList()),
+                List.copyOf(r.getRefusedEntitiesList()));
     }
 
     private static NamedMembers members(WireProto.Reported r) {

@@ -5,6 +5,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.internal.context.UpgradeText;
 import io.ringfence.internal.delivery.DeliveryRun;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
@@ -75,6 +76,7 @@ record CourierTask(
         private final DeliveryRun run =
                 new DeliveryRun(replica.shared(), replica.requester(), TIMEOUT);
         private final long startNanos = System.nanoTime();
+        private boolean holding;
 
         Port(Leadership leadership) {
             this.leadership = leadership;
@@ -167,6 +169,21 @@ record CourierTask(
                     replica.shared().group(),
                     parked.deadLetters().size(),
                     parked.deadLetters().iterator().next().cause().error().replaceAll("\\R", " "));
+        }
+
+        @Override
+        public void held(Optional<String> why) {
+            if (why.isPresent()) effects.failed(Envelope.HELD, 1, why.get());
+            else effects.succeeded(Envelope.HELD);
+            OutboxQueue held = committed().outbox(Envelope.HELD);
+            boolean before = holding;
+            holding = why.isPresent() && held.size() > 0;
+            if (holding && !before) {
+                LOG.warn(
+                        "{} has messages that await an upgrade. {}",
+                        replica.shared().group(),
+                        UpgradeText.held(held, why));
+            }
         }
 
         private String subject(int to) {

@@ -14,6 +14,8 @@ import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.config.Rosters;
+import io.ringfence.internal.context.GroupTypes;
+import io.ringfence.internal.context.UpgradeText;
 import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.internal.memory.NodeHeap;
 import io.ringfence.internal.metrics.MeterFactory;
@@ -66,6 +68,7 @@ public final class NodePartitions<C, R> {
     private Deadline reportAt = Deadline.after(Duration.ZERO);
     private List<Object> reported = List.of();
     private String lastFailure = "";
+    private boolean rollbackLogged;
 
     /** Starts the thread, which ends with the actor system. */
     public NodePartitions(PartitionHost<C, R> host) {
@@ -136,7 +139,18 @@ public final class NodePartitions<C, R> {
         }
     }
 
+    private void logRollback() {
+        GroupTypes types = host.table().shared().types();
+        if (rollbackLogged || !types.isRolledBack()) return;
+        rollbackLogged = true;
+        LOG.warn(
+                "the group {} is rolled back: {}",
+                host.group(),
+                UpgradeText.rollback(List.of(host.here()), types.laterNames(), List.of()));
+    }
+
     private void round() {
+        logRollback();
         presence.update();
         table.refresh();
         Placement placement = table.newest();

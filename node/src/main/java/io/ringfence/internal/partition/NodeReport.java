@@ -129,9 +129,11 @@ public record NodeReport(
      *
      * @param ageMillis of the oldest message
      * @param waitsFor the receivers to which delivery fails
+     * @param held the received messages that await an upgrade
      */
-    public record Backlog(long messages, long ageMillis, long parked, List<Integer> waitsFor) {
-        public static final Backlog NONE = new Backlog(0, 0, 0, List.of());
+    public record Backlog(
+            long messages, long ageMillis, long parked, List<Integer> waitsFor, long held) {
+        public static final Backlog NONE = new Backlog(0, 0, 0, List.of(), 0);
 
         static Backlog of(List<OutboxStatus> all) {
             List<OutboxStatus> sent =
@@ -139,15 +141,20 @@ public record NodeReport(
             return new Backlog(
                     sent.stream().mapToLong(OutboxStatus::events).sum(),
                     sent.stream().mapToLong(OutboxStatus::ageMillis).max().orElse(0),
-                    all.stream()
-                            .filter(o -> o.name().equals(Envelope.PARKED))
-                            .mapToLong(o -> o.events() + o.deadLetters())
-                            .sum(),
+                    count(all, Envelope.PARKED),
                     sent.stream()
                             .filter(o -> o.failures() > 0)
                             .map(o -> Envelope.receiverOf(o.name()))
                             .sorted()
-                            .toList());
+                            .toList(),
+                    count(all, Envelope.HELD));
+        }
+
+        private static long count(List<OutboxStatus> all, String outbox) {
+            return all.stream()
+                    .filter(o -> o.name().equals(outbox))
+                    .mapToLong(o -> o.events() + o.deadLetters())
+                    .sum();
         }
     }
 

@@ -33,7 +33,8 @@ final class CannotApply extends RuntimeException {
                         + version
                         + " of the state machine, and this release knows up to version "
                         + known
-                        + ". Start the later release on this node");
+                        + ". This is a rollback, and an active version cannot be taken back. Start"
+                        + " the later release on this node");
     }
 
     static CannotApply ofFormat(int format, int known) {
@@ -42,7 +43,8 @@ final class CannotApply extends RuntimeException {
                         + format
                         + ", and this build knows the formats up to "
                         + known
-                        + ". This node needs a later release of Ringfence");
+                        + ". This is a rollback, and an active format cannot be taken back. This"
+                        + " node needs a later release of Ringfence");
     }
 
     static CannotApply ofEvents() {

@@ -4,6 +4,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.values.MutationGuard;
 import io.ringfence.api.internal.values.ValueText;
@@ -168,6 +169,9 @@ public record EventDecider<S, C>(
                                             state, context, command, shared.decisions().guard()));
         } catch (StateUnavailable e) {
             throw e;
+        } catch (AwaitsUpgrade e) {
+            shared.types().refused(e);
+            return EncodedDecision.awaitingUpgrade(types.of(e), state);
         } catch (EventSourcedMachine.EncodingFailure e) {
             errors().log("encoding a decision", e);
             return EncodedDecision.refused(FailureText.of(e), state);
@@ -198,6 +202,12 @@ public record EventDecider<S, C>(
                     format);
         } catch (StateUnavailable e) {
             throw e;
+        } catch (AwaitsUpgrade e) {
+            shared.types().refused(e);
+            // A rollback may last for days, so its timers get the growing pauses of a failure.
+            return e.unknown().isPresent()
+                    ? EncodedDecision.refused(types.of(e), state)
+                    : EncodedDecision.awaitingUpgrade(types.of(e), state);
         } catch (Throwable e) {
             errors().log("deciding on a timer", e);
             return EncodedDecision.refused(FailureText.of(e), state);
@@ -222,6 +232,28 @@ public record EventDecider<S, C>(
     }
 
     @Override
+    public Optional<String> keyOf(Payload command, int format) {
+        byte[] bytes = command.toByteArray();
+        try {
+            Optional<String> named = machine.hooks().addressee(bytes);
+            if (named.isPresent()) return named;
+            return Optional.of(machine.key(machine.in(format).codec().decodeCommand(bytes)));
+        } catch (Throwable e) {
+            // The decision fails in the same way, and reports it.
+            return Optional.empty();
+        }
+    }
+
+    /** Finding the key has decoded the command. Its receiver takes no larger message. */
+    @Override
+    public Payload addressed(Payload command, int format) {
+        byte[] bytes = command.toByteArray();
+        C decoded = machine.in(format).codec().decodeCommand(bytes);
+        Payload message = Payload.wrap(machine.hooks().addressed(decoded, bytes, format));
+        return message.size() <= bytesMax ? message : command;
+    }
+
+    @Override
     public Growth growth(S before, S after) {
         return shared.storage().growth(before, after);
     }
@@ -240,7 +272,7 @@ public record EventDecider<S, C>(
     public EventDecider<S, C> readBy(TypeReaders readers) {
         if (readers.equals(types.readers())) return this;
         return new EventDecider<>(
-                machine,
+                machine.readBy(readers.shapes()),
                 bytesMax,
                 metrics,
                 shared,

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.api.internal.codec.TypeGate;
 import io.ringfence.internal.state.ReadAhead;
 import io.ringfence.protocol.Payload;
@@ -42,12 +43,15 @@ record MachineQueries<S, C, R>(Machine<S, C, R> machine, ReadAhead<C> reads) {
             return handler.apply(machine.state(), decoded).map(this::answer);
         } catch (StateUnavailable e) {
             return Optional.of(unavailable(e));
+        } catch (AwaitsUpgrade e) {
+            return Optional.of(undecodable(e));
         } catch (Throwable e) {
             return Optional.of(new Outcome.Rejected<>(machine.rejection(ANSWERING, e)));
         }
     }
 
     private Outcome<Payload> undecodable(Throwable e) {
+        if (e instanceof AwaitsUpgrade later) machine.types().refused(later);
         Optional<String> name = TypeGate.unknownName(e);
         if (name.isEmpty() || !MachineFormats.isJson(machine.codec())) {
             return new Outcome.Rejected<>(machine.rejection(ANSWERING, e));

@@ -345,7 +345,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     /** The inbox of a refused release stays closed until the group's actor stops the replica. */
     private boolean isRefused(ReplicaState state) {
-        return !shared.types().follow(state.log().shape());
+        return !shared.types().follow(state.log().shape(), state.log().version());
     }
 
     /** The restart replays the log with the defaults of its newest shape (ADR 0073). */

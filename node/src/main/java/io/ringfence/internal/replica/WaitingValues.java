@@ -62,7 +62,9 @@ public record WaitingValues(
             // The replica meets the same failure, and reports it or repairs its data.
             return Optional.empty();
         }
-        var reader = machine.in(state.log().format());
+        var bound =
+                (EventSourcedMachine<?, ?, ?, ?>) types.withDefaults(machine, state.log().shape());
+        var reader = bound.in(state.log().format());
         return effects.outboxes().keySet().stream()
                 .flatMap(name -> unreadable(reader, group, name, effects.outbox(name)).stream())
                 .findFirst();

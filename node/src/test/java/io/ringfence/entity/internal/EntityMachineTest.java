@@ -119,7 +119,7 @@ class EntityMachineTest {
     }
 
     private Object state(String id) {
-        return adapter.kinds().ofId(id).state(StoredEntity.of(entities.get(id)).state());
+        return adapter.kinds().ofId(id).state(id, StoredEntity.of(entities.get(id)).state());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +24,9 @@ class DeliveriesTest {
 
     @BeforeEach
     void add() {
-        for (int i = 0; i < 3; i++) deliveries.add(new OutboxEvent(id(i), 0, Payload.EMPTY, 0), i);
+        for (int i = 0; i < 3; i++) {
+            deliveries.add(new OutboxEvent(id(i), 0, Payload.EMPTY, 0, Metadata.NONE), i);
+        }
     }
 
     private Delivery returned(int commandBytes) {

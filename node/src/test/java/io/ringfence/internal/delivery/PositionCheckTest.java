@@ -12,6 +12,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.Content;
@@ -57,8 +58,12 @@ class PositionCheckTest {
                         restored ? EntryId.of(99, 99) : EntryId.ZERO);
         PendingEffects pending =
                 PendingEffects.NONE
-                        .with("out", new OutboxEvent(event(2, 7), 70, Payload.EMPTY, 0))
-                        .with("out", new OutboxEvent(event(2, 8), 80, Payload.EMPTY, 0));
+                        .with(
+                                "out",
+                                new OutboxEvent(event(2, 7), 70, Payload.EMPTY, 0, Metadata.NONE))
+                        .with(
+                                "out",
+                                new OutboxEvent(event(2, 8), 80, Payload.EMPTY, 0, Metadata.NONE));
         return new PositionCheck(
                 founding,
                 LOG,

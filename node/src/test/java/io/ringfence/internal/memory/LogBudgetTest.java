@@ -11,7 +11,8 @@ class LogBudgetTest {
     private static final long MIB = 1 << 20;
 
     private int groups = 1;
-    private final LogBudget budget = new LogBudget(new MemoryBudget(200 * MIB, () -> groups));
+    private final LogBudget budget =
+            new LogBudget(new MemoryBudget(200 * MIB, () -> groups), false);
     private Heap.Collected complete = new Heap.Collected(0, false);
 
     /** The limit in MiB, after a collection has left that much. */
@@ -48,7 +49,7 @@ class LogBudgetTest {
 
     @Test
     void aLogBorrowsNothingIfTheBudgetWasLowered() {
-        LogBudget lowered = new LogBudget(new MemoryBudget(100 * MIB, () -> 1));
+        LogBudget lowered = new LogBudget(new MemoryBudget(100 * MIB, () -> 1), false);
         Heap.Collected last = new Heap.Collected(100 * MIB, true);
         lowered.update(0, new HeapReading(HeapLevel.ROOM, 0, 1_000 * MIB, 700 * MIB), last, last);
         assertThat(lowered.limitBytes()).isEqualTo(40 * MIB);

@@ -228,6 +228,7 @@ class WireSerializerTest {
         return new UnreachableReport(one, List.of(other));
     }
 
+    @SuppressWarnings("deprecation") // a component of ReplicaStatus
     private static ReplicaStatus status(ServingState serving) {
         boolean serves = serving instanceof ServingState.Serving;
         Resync resync = new Resync(EntryId.of(3, 8), ReplicaId.of("r2"), 5, 10);
@@ -259,7 +260,22 @@ class WireSerializerTest {
                 serves
                         ? Optional.of(new NamedMembers(members(), EntryId.of(3, 2)))
                         : Optional.empty(),
-                serves ? Optional.of(process()) : Optional.empty());
+                serves ? Optional.of(process()) : Optional.empty(),
+                some.map(
+                        shape ->
+                                new io.ringfence.RulesStatus(
+                                        1,
+                                        1,
+                                        1,
+                                        some,
+                                        5,
+                                        5,
+                                        shape,
+                                        "later",
+                                        true,
+                                        true,
+                                        List.of("a name"),
+                                        List.of("card/a"))));
     }
 
     private static Members members() {

@@ -8,6 +8,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.session.EffectsLimits;
@@ -21,7 +22,9 @@ class EffectsMetricsTest {
         meters.addRegistry(registry);
         GroupEffects effects = new GroupEffects(meters, false, () -> 0, () -> EffectsLimits.NONE);
         effects.addHandler("handled");
-        OutboxEvent event = new OutboxEvent(new EventId(EntryId.of(1, 1), 0), 0, Payload.EMPTY, 1);
+        OutboxEvent event =
+                new OutboxEvent(
+                        new EventId(EntryId.of(1, 1), 0), 0, Payload.EMPTY, 1, Metadata.NONE);
         for (int i = 0; i <= EffectsLimits.OUTBOXES_MAX; i++) {
             effects.applied(Index.ZERO, PendingEffects.NONE.with("o" + i, event));
         }

@@ -123,6 +123,31 @@ class EntityDecisionsTest {
     }
 
     @Test
+    void aReleaseWithoutAKindHoldsItsMessagesByTheirKeyAndPostponesItsTimers() {
+        var orders = new EventSourcedMachine<>(EntityMachine.of(List.of(new Shop.Order())));
+        var earlier =
+                new EventDecider<>(
+                        orders, 1_000, GroupMetrics.none().replica(), Contexts.of(orders), 0);
+        Entry place =
+                Entry.of(AT, 0, new Content.Command(encoded(new Shop.Order.Place("1", "tea", 1))));
+        Payload sent =
+                decider.decide(shop.empty(), place, 1, FORMAT).effects().sent().get(0).command();
+        Payload forwarded = decider.addressed(encoded(new Shop.Stock.Add("tea", 1)), FORMAT);
+
+        for (Payload message : List.of(sent, forwarded)) {
+            Entry received = Entry.of(AT, 0, new Content.Command(message));
+            assertThat(earlier.decide(orders.empty(), received, 1, FORMAT).awaitsUpgrade())
+                    .isTrue();
+            assertThat(earlier.keyOf(message, FORMAT)).contains("stock/tea");
+        }
+        assertThat(
+                        earlier.onTimer(orders.empty(), "stock/tea#count", AT, 0, 1, FORMAT)
+                                .refusal()
+                                .orElseThrow())
+                .contains("stock/tea needs a later release");
+    }
+
+    @Test
     void growthFollowsTheEncodedSize() {
         EntityMap placed = after(shop.empty(), new Shop.Order.Place("1", "tea", 1));
         EntityMap filled = after(placed, new Shop.Order.Move("1", Shop.Order.Status.FILLED));

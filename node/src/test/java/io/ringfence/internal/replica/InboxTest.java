@@ -59,7 +59,8 @@ class InboxTest {
                         entries,
                         Index.ZERO,
                         Round.ZERO,
-                        false));
+                        false,
+                        0));
     }
 
     @Test

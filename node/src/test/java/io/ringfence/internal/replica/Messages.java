@@ -57,7 +57,8 @@ public final class Messages {
                 List.of(entries),
                 Index.of(commit),
                 Round.ZERO,
-                false);
+                false,
+                0);
     }
 
     public static SnapshotChunkMessage piece() {

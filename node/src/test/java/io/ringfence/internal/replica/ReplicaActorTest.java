@@ -318,7 +318,9 @@ class ReplicaActorTest {
         r1.send(open(2, L2, group));
         r1.send(append(2, L2, EntryId.of(1, 1), 1, entry(2, 2, "3"), entry(2, 3, "4")));
         assertThat(r1.view().discarded()).isEqualTo(1);
-        r1.tell(new Message.Quarantine(Term.of(2), L2, new StreamId(1), "damage"));
+        r1.tell(
+                new Message.Quarantine(
+                        Term.of(2), L2, new StreamId(1), "damage", Optional.empty()));
         Message.OpenStream recovery =
                 new Message.OpenStream(
                         Term.of(3),

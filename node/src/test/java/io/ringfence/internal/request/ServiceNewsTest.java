@@ -16,6 +16,7 @@ import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +46,8 @@ class ServiceNewsTest {
                             router.getRef(),
                             self ->
                                     Optional.of(
-                                            new ClientWire.Connected(self, true, leads.get()))));
+                                            new ClientWire.Connected(
+                                                    self, true, leads.get(), List.of()))));
 
     @AfterEach
     void stop() {
@@ -54,7 +56,7 @@ class ServiceNewsTest {
 
     private void connect(TestProbe<ClientWire.ToService> who, boolean takesNews) {
         gateway.tell(new ClientWire.Connect(who.getRef(), takesNews));
-        who.expectMessage(new ClientWire.Connected(gateway, true, false));
+        who.expectMessage(new ClientWire.Connected(gateway, true, false, List.of()));
     }
 
     private ActorRef<ServingState> subscriber() {
@@ -82,6 +84,6 @@ class ServiceNewsTest {
         leads.set(true);
         told.tell(SERVING);
         assertThat(service.receiveMessage())
-                .isEqualTo(new ClientWire.Connected(gateway, true, true));
+                .isEqualTo(new ClientWire.Connected(gateway, true, true, List.of()));
     }
 }

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +19,7 @@ class NodeNameTest {
 
     private static NodePlace given(String own, String... seeds) {
         return new NodePlace(
+                List.of("g"),
                 Roster.of("g", "r1"),
                 ReplicaId.of("r1"),
                 own,

@@ -46,7 +46,9 @@ class SeedOrderTest {
         Roster roster = Roster.of("g", "r1", "r2");
         List<HostPort> seeds = new ArrayList<>(Collections.nCopies(SEEDS, gone));
         seeds.add(own);
-        NodePlace place = new NodePlace(roster, ReplicaId.of("r2"), own.toString(), seeds);
+        NodePlace place =
+                new NodePlace(
+                        List.of(roster.group()), roster, ReplicaId.of("r2"), own.toString(), seeds);
         ShutdownSequence shutdown = ShutdownSequence.withHook(Thread.currentThread());
         try {
 

@@ -259,6 +259,11 @@ final class LeaderCommands {
         }
         DecidingState<?> state = deciding(r).orElseThrow();
         Acknowledgement stored = m.acknowledgement();
+        boolean behind = state.effects().outbox(stored.outbox()).isBehindHeld(stored.upTo());
+        if (m.command().isPresent() && rules.keepsHeld(behind)) {
+            reject(step, m, overloaded(step, "an earlier message with its key is still held"));
+            return;
+        }
         if (rules.shortensErrors()) {
             stored = state.machine().limits().fitted(state.effects(), stored);
         }

@@ -55,7 +55,7 @@ final class LeaderGrowth {
         String drained = drained(prepared.entry());
         if (Envelope.holdsCommands(drained)) {
             long freedBytes =
-                    Envelope.isInbox(drained)
+                    Envelope.isInbox(drained) || drained.equals(Envelope.HELD)
                             ? OutboxEvent.sizeBytes(command, prepared.entry().metadata())
                             : 0;
             return refusal(step, () -> ofMessage(growth.get(), before, after, freedBytes));

@@ -11,6 +11,7 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.replica.SafetyRules;
+import io.ringfence.protocol.types.Rollback;
 import io.ringfence.protocol.types.TypeComparison;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,10 @@ final class LeaderVersions {
     private static Program common(SafetyRules rules, LeaderStep step, int formatMax) {
         TypeShape own = own(step).shape();
         int alike = members(step, p -> p.shape().hasTypesOf(own)).size();
-        boolean agreed = rules.agreeOnShape(alike, step.members().all().size());
+        boolean agreed =
+                rules.agreeOnShape(alike, step.members().all().size())
+                        && !rules.keepsLaterShape(
+                                Rollback.is(own, step.replication().log().shape()));
         return new Program(
                 false,
                 lowest(step, Program::version),

@@ -6,6 +6,7 @@ import io.ringfence.protocol.replica.GroupRecovery;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Delivers the messages of one partition, for one epoch of its leader (ADR 0069). Each receiver has
@@ -21,6 +22,7 @@ public final class Courier {
     private final Term epoch;
     private final CourierPort port;
     private final ParkedMessages parked;
+    private final HeldMessages held;
     private final SortedMap<Integer, ChannelSender> senders = new TreeMap<>();
     private long epochsAtMillis;
 
@@ -29,6 +31,7 @@ public final class Courier {
         this.epoch = epoch;
         this.port = port;
         this.parked = new ParkedMessages(port);
+        this.held = new HeldMessages(port);
     }
 
     /**
@@ -40,7 +43,7 @@ public final class Courier {
         for (String outbox : port.committed().outboxes().keySet()) {
             if (Envelope.isToPartition(outbox)) sender(Envelope.receiverOf(outbox));
         }
-        long dueMillis = Math.min(epochsAtMillis, parked.advance());
+        long dueMillis = Math.min(epochsAtMillis, Math.min(held.advance(), parked.advance()));
         for (ChannelSender each : senders.values()) dueMillis = Math.min(dueMillis, each.advance());
         return Math.max(0, dueMillis - port.nowMillis());
     }
@@ -68,6 +71,7 @@ public final class Courier {
 
     /** The outboxes that this courier may have reported on. */
     public List<String> outboxes() {
-        return senders.keySet().stream().map(Envelope::outboxTo).toList();
+        Stream<String> toReceivers = senders.keySet().stream().map(Envelope::outboxTo);
+        return Stream.concat(toReceivers, Stream.of(Envelope.HELD)).toList();
     }
 }

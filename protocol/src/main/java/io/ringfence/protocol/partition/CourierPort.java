@@ -53,4 +53,7 @@ public interface CourierPort {
 
     /** The state machine has rejected its parked messages again, which are those dead letters. */
     void parked(OutboxQueue parked);
+
+    /** Why the latest retry of a held message was rejected, if that changes; empty without any. */
+    void held(Optional<String> why);
 }

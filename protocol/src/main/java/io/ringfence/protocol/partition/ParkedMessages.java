@@ -80,8 +80,10 @@ final class ParkedMessages {
         }
     }
 
-    /** Present if the state machine has rejected the message. */
+    /** Present if the state machine has rejected the message, or if it awaits an upgrade. */
     private static Optional<String> error(Result result) {
-        return result.rejection().filter(Rejection.Failed.class::isInstance).map(Rejection::reason);
+        return result.rejection()
+                .filter(why -> why instanceof Rejection.Failed || why.awaitsUpgrade())
+                .map(Rejection::reason);
     }
 }

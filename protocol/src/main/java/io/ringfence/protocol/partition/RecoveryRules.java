@@ -145,7 +145,8 @@ public final class RecoveryRules {
 
     private static int unread(List<TypeShape> shapes, TypeShape reader) {
         return shapes.stream()
-                .mapToInt(each -> TypeComparison.of(each, reader).gaps().size())
+                .map(each -> TypeComparison.of(each, reader))
+                .mapToInt(each -> each.gaps().size() + each.unsealed().size())
                 .sum();
     }
 

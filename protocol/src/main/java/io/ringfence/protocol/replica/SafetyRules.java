@@ -497,6 +497,11 @@ public class SafetyRules {
         return Growth.UNKNOWN;
     }
 
+    /** Only the first held message of a key is decided, so retries may arrive in any order. */
+    public boolean keepsHeld(boolean behindAnother) {
+        return behindAnother;
+    }
+
     /** Its session executes a command once, and a rejection would claim that it never did. */
     public boolean passesAsRetry(boolean appendedBefore) {
         return appendedBefore;
@@ -538,6 +543,11 @@ public class SafetyRules {
     /** A member with another shape would be refused after the activation, so all have to agree. */
     public boolean agreeOnShape(int alike, int members) {
         return alike == members;
+    }
+
+    /** Stored data may have the names of the active shape, so a rollback must not replace it. */
+    public boolean keepsLaterShape(boolean rollback) {
+        return rollback;
     }
 
     /** Whether a release waits for an operator, so that every node can still be rolled back. */

@@ -9,12 +9,10 @@ import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Envelope;
-import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
-import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -96,6 +94,19 @@ public record DecidingState<S>(
             return Optional.empty();
         }
 
+        /**
+         * The key whose messages keep their order, equal on all leaders. Without one, a message
+         * that awaits an upgrade waits at its sender. Never throws.
+         */
+        default Optional<String> keyOf(Payload command, int format) {
+            return Optional.empty();
+        }
+
+        /** A handler's command, whose key is known, as a message. Never throws. */
+        default Payload addressed(Payload command, int format) {
+            return command;
+        }
+
         /** Compares the sizes of two states. Throws only if a read from disk fails. */
         default Growth growth(S before, S after) {
             return Growth.UNKNOWN;
@@ -141,7 +152,9 @@ public record DecidingState<S>(
     @Override
     public Prepared decide(Entry command, int version, int format) {
         Optional<Envelope> envelope = Envelope.of(command.metadata());
-        if (envelope.isPresent()) return receive(command, envelope.get(), version);
+        if (envelope.isPresent()) {
+            return new Inbox<>(this, version).receive(command, envelope.get());
+        }
         InSession session = ((Content.Command) command.content()).session().orElse(null);
         Sessions admitted = sessions;
         if (session != null) {
@@ -162,41 +175,9 @@ public record DecidingState<S>(
         return limited == machine ? this : with(limited, state);
     }
 
-    private EncodedDecision<S> readable(EncodedDecision<S> decision) {
+    EncodedDecision<S> readable(EncodedDecision<S> decision) {
         Optional<String> why = machine.unreadable(decision, format);
         return why.isEmpty() ? decision : EncodedDecision.awaitingUpgrade(why.get(), state);
-    }
-
-    /**
-     * Decides on a message only if it follows the last one from its sender. Any other message also
-     * gets an entry, because its receipt is true only once the earlier entries are committed.
-     */
-    private Prepared receive(Entry message, Envelope envelope, int version) {
-        String inbox = Envelope.inboxFrom(envelope.from());
-        EventId last = effects.written(inbox);
-        if (!last.equals(envelope.previous())) {
-            Content none =
-                    new Content.Decided(
-                            List.of(), Envelope.receipt(last), Optional.empty(), Optional.empty());
-            return new Prepared(with(message, none), this);
-        }
-        Payload payload = ((Content.Command) message.content()).payload();
-        Metadata metadata = Envelope.opened(message.metadata());
-        Entry command = with(message, new Content.Command(payload, Optional.empty(), metadata));
-        EncodedDecision<S> decision =
-                envelope.version() == Envelope.NO_COMMAND
-                        ? withoutEvents(EntryEffects.NONE)
-                        : readable(withoutReply(machine.decide(state, command, version, format)));
-        if (decision.awaitsUpgrade()) return new Prepared(message, this, rejection(decision));
-        EntryEffects result =
-                decision.refusal()
-                        .map(why -> EntryEffects.NONE.sending(List.of(Sent.parked(payload, why))))
-                        .orElse(decision.effects())
-                        .acknowledging(new Acknowledgement(inbox, envelope.id(), true));
-        EncodedDecision<S> receipt =
-                decision.withOutcome(Envelope.receipt(envelope.id()), Optional.empty());
-        Content.Decided content = content(receipt, Optional.empty(), result, metadata);
-        return appended(message.id(), message.stampMillis(), content, decision, sessions);
     }
 
     /**
@@ -280,7 +261,7 @@ public record DecidingState<S>(
     }
 
     /** The entry of a decision on a command, as the active data format records it. */
-    private Content.Decided content(
+    Content.Decided content(
             EncodedDecision<S> made, Optional<InSession> session, EntryEffects all, Metadata with) {
         String type = Feature.METADATA.isActive(format) ? made.commandType() : "";
         return new Content.Decided(
@@ -291,7 +272,7 @@ public record DecidingState<S>(
         return effects.effective(decided).in(format, machine.origin());
     }
 
-    private Prepared appended(
+    Prepared appended(
             EntryId id,
             long stampMillis,
             Content.Decided content,
@@ -316,7 +297,7 @@ public record DecidingState<S>(
     }
 
     /** Empty unless the decision is a refusal. */
-    private static Optional<Rejection> rejection(EncodedDecision<?> decision) {
+    static Optional<Rejection> rejection(EncodedDecision<?> decision) {
         return decision.refusal()
                 .map(
                         why ->
@@ -408,7 +389,7 @@ public record DecidingState<S>(
 
     /**
      * A command is decided only by the first acknowledgement of its event, and has the event's
-     * metadata. A parked message is retried as the command of the entry that drops it.
+     * metadata. A parked or held message is retried as the command of the entry that removes it.
      */
     public Acknowledged acknowledge(
             EntryId id,
@@ -428,7 +409,7 @@ public record DecidingState<S>(
         // The metadata of one event says nothing about an acknowledgement of several.
         if (event.isPresent()
                 && (command.isPresent() || acknowledgement.kind() != Acknowledgement.Kind.UP_TO)) {
-            metadata = event.get().metadata();
+            metadata = Envelope.opened(event.get().metadata());
         }
         if (command.isPresent() && event.isPresent()) {
             Entry entry =
@@ -436,10 +417,14 @@ public record DecidingState<S>(
                             id,
                             stampMillis,
                             new Content.Command(command.get(), Optional.empty(), metadata));
-            EncodedDecision<S> made =
-                    forwarded(outbox, command.get())
-                            .orElseGet(() -> machine.decide(state, entry, version, format));
-            decision = readable(withoutReply(made));
+            Inbox<S> inbox = new Inbox<>(this, version);
+            if (outbox.equals(Envelope.HELD)) return inbox.retry(entry, acknowledgement);
+            Inbox.Handled<S> handled =
+                    Envelope.holdsCommands(outbox)
+                            ? new Inbox.Handled<>(inbox.decide(entry), metadata)
+                            : inbox.ofHandler(entry);
+            decision = handled.decision();
+            metadata = handled.metadata();
             Optional<Rejection> why = rejection(decision);
             if (why.isEmpty()) {
                 why = outboxRejection(decision, metadata, outbox, event.get().sizeBytes());
@@ -451,22 +436,7 @@ public record DecidingState<S>(
         return new Acknowledged.Accepted(appended(id, stampMillis, content, decision, sessions));
     }
 
-    /** A handler's command with the key of another partition becomes a message. */
-    private Optional<EncodedDecision<S>> forwarded(String outbox, Payload command) {
-        if (Envelope.holdsCommands(outbox)) return Optional.empty();
-        return machine.otherPartition(command, format)
-                .map(to -> withoutEvents(EntryEffects.NONE.sending(List.of(Sent.to(to, command)))));
-    }
-
-    /**
-     * The reply to a message or to a handler's command is dropped. Their senders have activated
-     * their types, so one that cannot be decoded is wrong, and not early.
-     */
-    private EncodedDecision<S> withoutReply(EncodedDecision<S> made) {
-        return made.withOutcome(Payload.EMPTY, made.refusal());
-    }
-
-    private EncodedDecision<S> withoutEvents(EntryEffects decided) {
+    EncodedDecision<S> withoutEvents(EntryEffects decided) {
         return new EncodedDecision<>(
                 List.of(), Payload.EMPTY, Optional.empty(), state, List.of(), decided);
     }

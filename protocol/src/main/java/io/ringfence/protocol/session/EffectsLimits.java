@@ -159,7 +159,7 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
         long limit = taken < 4 * quarter ? quarter : outboxBytes / 64;
         for (Sent each : sent) {
             OutboxQueue outbox = pending.outbox(each.outbox());
-            if (each.failure().isPresent() || outbox.sizeBytes() < limit) continue;
+            if (!Envelope.isToPartition(each.outbox()) || outbox.sizeBytes() < limit) continue;
             return Optional.of(
                     outbox.size()
                             + " messages wait for partition "
@@ -171,6 +171,15 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
                             + SETTINGS);
         }
         return Optional.empty();
+    }
+
+    /** Why no further message is held. It waits at its sender, which throttles the clients. */
+    Optional<String> holdingRefusal(OutboxQueue held) {
+        if (held.sizeBytes() < outboxBytes) return Optional.empty();
+        return Optional.of(
+                ("the receiver's outbox " + Envelope.HELD + " is full: ")
+                        + (held.size() + " held messages take " + held.sizeBytes())
+                        + (" bytes, and the limit is " + outboxBytes + SETTINGS));
     }
 
     /** What a decision adds to the outboxes that already take a receiver's room. */

@@ -34,7 +34,7 @@ final class GrowthLedger {
     private static final String RETRY = "a full group gives a retry its answer";
     private static final String TIMERS = "a timer is postponed, and never lost";
 
-    /** A {@code message} is from another partition, or was parked. */
+    /** A {@code message} is from another partition, or was held or parked. */
     private record Command(Payload payload, Optional<InSession> session, boolean message) {}
 
     private final SimCluster world;
@@ -66,8 +66,8 @@ final class GrowthLedger {
                 boolean received = Envelope.of(m.metadata()).isPresent();
                 waiting.put(m.request(), new Command(m.payload(), m.session(), received));
             } else if (message instanceof Acknowledge m && m.command().isPresent()) {
-                boolean parked = m.acknowledgement().outbox().equals(Envelope.PARKED);
-                waiting.put(m.request(), new Command(m.command().get(), Optional.empty(), parked));
+                boolean stored = Envelope.holdsCommands(m.acknowledgement().outbox());
+                waiting.put(m.request(), new Command(m.command().get(), Optional.empty(), stored));
             }
         }
         if (before.replication().isEmpty() || n.leader.replication().isEmpty()) return;

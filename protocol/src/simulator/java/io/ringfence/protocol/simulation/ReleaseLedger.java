@@ -12,6 +12,7 @@ import java.util.Map;
 
 /** Checks what replicas have to read, and when a leader makes a rollback impossible. */
 final class ReleaseLedger {
+    private static final String LATER = "a rollback keeps the later shape active";
     private static final String READS = "no replica halts on a release's types";
     private static final String ROLLBACK = "a rollback works until the release may be activated";
 
@@ -30,6 +31,7 @@ final class ReleaseLedger {
 
     /** Called when the state machine has applied an entry, or was restored from a snapshot. */
     void onRead(SimNode n) {
+        if (n.release.entities()) return;
         int kind = decisions.newestKind(n.applied);
         Ledger.check(kind <= n.release.number(), READS, "kind, node, entry:", kind, n, n.applied);
     }
@@ -44,6 +46,7 @@ final class ReleaseLedger {
                         .orElseGet(() -> r.log().shape(r.fence()));
         if (was.equals(r.log().shape())) return;
         int active = SimRelease.numberOf(r.log().shape());
+        Ledger.check(active >= SimRelease.numberOf(was), LATER, "it has activated", active, n);
         Replication members = before.replication().orElse(r);
         for (ReplicaId member : members.membership().members().all()) {
             boolean upgraded = latest.getOrDefault(member, 0) >= active;

@@ -6,6 +6,7 @@ import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.replica.ReplicaClock;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.VolatileState;
+import io.ringfence.protocol.types.Rollback;
 
 /** Starts, restarts and crashes the simulated processes of a group. */
 final class SimLifecycle {
@@ -38,8 +39,12 @@ final class SimLifecycle {
     boolean replaceIfRefused(SimNode n) {
         int needed = SimRelease.numberOf(n.state.log().shape());
         if (needed <= n.release.number()) return false;
+        if (n.release.entities()
+                && Rollback.is(n.release.program().shape(), n.state.log().shape())) {
+            return false;
+        }
         trace.line("! release " + n.release.number() + " of " + n + " is refused");
-        n.release = new SimRelease(needed, n.release.manual());
+        n.release = new SimRelease(needed, n.release.manual(), n.release.entities());
         n.refused = true;
         return true;
     }

@@ -1,6 +1,7 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.leader.LeaderDecision;
@@ -72,6 +73,16 @@ final class SimReads {
                 EntryId state, String key, EntryId id, long stampMillis, int version, int format) {
             return reads.read(
                     state, () -> plain.onTimer(state, key, id, stampMillis, version, format));
+        }
+
+        @Override
+        public Optional<String> unreadable(EncodedDecision<EntryId> decision, int format) {
+            return plain.unreadable(decision, format);
+        }
+
+        @Override
+        public Optional<String> keyOf(Payload command, int format) {
+            return plain.keyOf(command, format);
         }
 
         @Override

@@ -10,19 +10,27 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.EffectsLimits;
 import io.ringfence.protocol.types.TypeComparison;
+import io.ringfence.protocol.types.TypeGraph;
 import io.ringfence.protocol.types.TypeReaders;
 import java.util.List;
 import java.util.Optional;
 
-/** Release n has the kinds of events E1 to En, and the same version as all others. */
-record SimRelease(int number, boolean manual) {
+/**
+ * Release n has the kinds of events E1 to En, and the same version as all others.
+ *
+ * @param entities whether replicas decode no events, so that an active release can be rolled back
+ */
+record SimRelease(int number, boolean manual, boolean entities) {
     /** In a run without releases. */
-    static final SimRelease NONE = new SimRelease(0, false);
+    static final SimRelease NONE = new SimRelease(0, false, false);
 
     private static final String WITHOUT_KINDS = "@ record\n events Event\nEvent choice\n";
 
+    /** Only a shape with this type is remembered by its successors. */
+    private static final String RECENT = TypeGraph.ABSENCES + " record\n";
+
     Program program() {
-        StringBuilder text = new StringBuilder(WITHOUT_KINDS);
+        StringBuilder text = new StringBuilder(entities ? RECENT : "").append(WITHOUT_KINDS);
         for (int kind = 1; kind <= number; kind++) text.append(" E" + kind + " int\n");
         return new Program(false, 1, TypeShape.FORMAT, new TypeShape(text.toString()), manual);
     }

@@ -14,6 +14,7 @@ final class SimReleases implements SimFeature {
     private final SplittableRandom chance;
     private final boolean active;
     private final boolean manual;
+    private final boolean entities;
 
     /** The release that is being rolled out. */
     private int target = 2;
@@ -26,6 +27,7 @@ final class SimReleases implements SimFeature {
                         && run.settings().decides()
                         && run.settings().steps();
         this.manual = run.draws().has("manual activation", 40);
+        this.entities = run.draws().has("entities", 35);
     }
 
     /** Some groups bootstrap in the middle of a rollout. */
@@ -37,8 +39,8 @@ final class SimReleases implements SimFeature {
     private void deploy(SimNode n, int number) {
         boolean up = n.up;
         if (up) run.crash(n);
-        run.recorded("deploy", n, number, manual);
-        n.release = new SimRelease(number, manual);
+        run.recorded("deploy", n, number, manual, entities);
+        n.release = new SimRelease(number, manual, entities);
         if (up) run.start(n);
     }
 
@@ -102,5 +104,16 @@ final class SimReleases implements SimFeature {
                 () -> ledger.decisions().newestKind(ledger.committedEntries()) == target);
         run.converge(PASSES);
         Ledger.check(run.world().clients().awaitedUpgrades() == waited, PASSES, run.summary());
+        if (entities) rollBack();
+    }
+
+    /** A node is refused if the group has bootstrapped with the later release. */
+    private void rollBack() {
+        run.nodes().forEach(n -> deploy(n, target - 1));
+        run.converge("a group goes on after a rollback");
+        activate();
+        if (run.nodes().stream().allMatch(n -> n.release.number() < target)) {
+            run.count("active releases rolled back");
+        }
     }
 }

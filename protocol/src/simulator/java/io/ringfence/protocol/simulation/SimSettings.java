@@ -24,7 +24,7 @@ import java.util.function.IntFunction;
  * @param decides whether the state machine is event-sourced
  * @param tuned whether replicas skip snapshots, and leaders have a window like the default one
  * @param effects whether decisions have timers and outboxes
- * @param steps whether the replicas support the data format that records steps of the clock
+ * @param format the replicas' data format, if it records steps of the clock; otherwise 0
  */
 record SimSettings(
         Pace pace,
@@ -34,7 +34,7 @@ record SimSettings(
         boolean decides,
         boolean tuned,
         boolean effects,
-        boolean steps) {
+        int format) {
     private static final int EVERY_BYTE = 1_000_000;
 
     /** A set of timeouts, with its script keyword. */
@@ -98,38 +98,47 @@ record SimSettings(
     }
 
     static SimSettings plain(Pace pace) {
-        return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false, false, false);
+        return new SimSettings(pace, SnapshotSettings.OFF, 0, 0, false, false, false, 0);
     }
 
     SimSettings with(SnapshotSettings snapshots) {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, steps);
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format);
     }
 
     SimSettings withJoiners(int joiners) {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, steps);
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format);
     }
 
     /** With an event-sourced state machine. */
     SimSettings deciding() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, effects, steps);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, effects, format);
     }
 
     /** With an event-sourced state machine that uses timers and outboxes. */
     SimSettings withEffects() {
-        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, true, steps);
+        return new SimSettings(pace, snapshots, leaseMillis, joiners, true, tuned, true, format);
     }
 
     SimSettings withSteps() {
+        return withFormat(SteadyTime.FORMAT);
+    }
+
+    /** Scripts cannot express a data format after that of steps. */
+    SimSettings withFormat(int format) {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, true);
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format);
+    }
+
+    boolean steps() {
+        return format > 0;
     }
 
     /** With the throughput optimizations. */
     SimSettings forThroughput() {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, true, effects, steps);
+                pace, snapshots, leaseMillis, joiners, decides, true, effects, format);
     }
 
     /** With random snapshot intervals. */
@@ -152,7 +161,7 @@ record SimSettings(
 
     SimSettings withLease(long leaseMillis) {
         return new SimSettings(
-                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, steps);
+                pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format);
     }
 
     /**
@@ -171,7 +180,7 @@ record SimSettings(
 
     /** The versions that each replica reports to its leader. */
     Program program() {
-        if (steps) return new Program(false, 1, SteadyTime.FORMAT);
+        if (steps()) return new Program(false, 1, format);
         return decides
                 ? new Program(false, 1, effects ? Feature.EFFECTS.format() : 1)
                 : Program.VOTER;
@@ -217,7 +226,7 @@ record SimSettings(
                                 parsed.decides,
                                 parsed.tuned,
                                 parsed.effects,
-                                parsed.steps);
+                                parsed.format);
             } else if (words[i].startsWith("snapshots=")) {
                 String[] numbers = words[i].substring("snapshots=".length()).split("/");
                 parsed = parsed.with(snapshots(ints(numbers)));
@@ -252,7 +261,7 @@ record SimSettings(
         if (joiners > 0) words += " joiners=" + joiners;
         if (decides) words += " decides";
         if (effects) words += " effects";
-        if (steps) words += " steps";
+        if (steps()) words += " steps";
         if (tuned) words += " tuned";
         if (!takesSnapshots()) return words;
         return words

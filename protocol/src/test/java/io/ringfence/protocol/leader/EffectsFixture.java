@@ -36,11 +36,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A serving leader whose state machine takes commands such as {@code schedule a 500}, {@code cancel
  * a}, {@code publish out} and {@code send 1 100}, which sends 100 bytes to partition 1. Each
- * command and each timer has one event, which names it; {@code publish out 3 times} has three.
+ * command and each timer has one event, which names it; {@code publish out 3 times} has three. The
+ * word {@code @a} gives a command the key {@code a}.
  */
 final class EffectsFixture {
     static final Program KNOWS = new Program(false, 1, Feature.EFFECTS.format());
@@ -69,10 +71,13 @@ final class EffectsFixture {
             return !onDisk.contains(timer.key());
         }
 
-        /** No other release reads an event that ends with "new". */
+        /** No other release reads an event that ends with "new", or a message with "unreadable". */
         @Override
         public Optional<String> unreadable(EncodedDecision<String> decision, int format) {
-            boolean isNew = decision.events().stream().anyMatch(e -> e.utf8().endsWith("new"));
+            boolean isNew =
+                    decision.events().stream().anyMatch(e -> e.utf8().endsWith("new"))
+                            || decision.effects().sent().stream()
+                                    .anyMatch(sent -> sent.command().utf8().endsWith("unreadable"));
             return Optional.of(readers.remedy())
                     .filter(any -> isNew && !readers.shapes().isEmpty());
         }
@@ -90,6 +95,14 @@ final class EffectsFixture {
             String command =
                     key.startsWith("again") ? "schedule " + key + " 0" : key.replace('-', ' ');
             return decision("timer " + key, command, stampMillis);
+        }
+
+        @Override
+        public Optional<String> keyOf(Payload command, int format) {
+            return Stream.of(command.utf8().split(" ", -1))
+                    .filter(word -> word.startsWith("@"))
+                    .map(word -> word.substring(1))
+                    .findFirst();
         }
 
         /** Schedules two timers for an hour later. */
@@ -112,6 +125,9 @@ final class EffectsFixture {
             String[] words = command.split(" ", -1);
             if (words[0].equals("split")) return split(event, nowMillis);
             if (words[0].equals("fail")) return EncodedDecision.refused("it fails", "");
+            if (words[0].equals("unknown")) {
+                return EncodedDecision.awaitingUpgrade("it is unknown", "");
+            }
             EntryEffects effects =
                     EntryEffects.of(
                             words[0].equals("cancel") ? List.of(words[1]) : List.of(),
@@ -184,8 +200,11 @@ final class EffectsFixture {
 
     /** A leader that has activated that release. */
     static EffectsFixture running(Program all) {
-        return new EffectsFixture(
-                all, all, state(true, EffectsLimits.ofOutbox(4_000), all.format()));
+        return running(all, EffectsLimits.ofOutbox(4_000));
+    }
+
+    static EffectsFixture running(Program all, EffectsLimits limits) {
+        return new EffectsFixture(all, all, state(true, limits, all.format()));
     }
 
     private EffectsFixture(Program others, Program r3, DecidingState<String> state) {
@@ -223,7 +242,11 @@ final class EffectsFixture {
     }
 
     EffectsFixture send(Acknowledgement acknowledgement) {
-        leader.on(new MachineMessage.Acknowledge(++requests, acknowledgement, Optional.empty()));
+        return send(acknowledgement, Optional.empty());
+    }
+
+    EffectsFixture send(Acknowledgement acknowledgement, Optional<Payload> command) {
+        leader.on(new MachineMessage.Acknowledge(++requests, acknowledgement, command));
         return this;
     }
 

@@ -66,7 +66,7 @@ class EffectsLimitsTest {
         fill("c");
 
         assertThat(bytes("b")).isBetween(7_500L, 7_500L + EVENT_BYTES);
-        assertThat(group.pending().outboxBytes()).isLessThan(SHARE);
+        assertThat(bytes("a") + bytes("b") + bytes("c")).isLessThan(SHARE);
         assertThat(group.submit("publish d").rejections()).isEmpty();
         assertThat(group.acknowledge("a", group.oldest("a"), "publish b").rejections()).isEmpty();
     }

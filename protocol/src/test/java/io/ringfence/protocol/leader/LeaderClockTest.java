@@ -54,7 +54,7 @@ class LeaderClockTest {
 
     private void vote(ReplicaId from, String last, long wallMillis, OptionalLong ageMillis) {
         if (from.equals(R1)) setOwnClock(wallMillis);
-        ClockReading clock = new ClockReading(wallMillis, ageMillis);
+        ClockReading clock = new ClockReading(wallMillis, ageMillis, 0);
         leader.on(leader.granted(asVoter(from), last).with(clock));
     }
 
@@ -95,7 +95,7 @@ class LeaderClockTest {
                         Round.ZERO,
                         Report.NONE,
                         leader.state().clock().nowMillis(),
-                        Optional.of(new ClockReading(wallMillis, RESTARTED)),
+                        Optional.of(new ClockReading(wallMillis, RESTARTED, 0)),
                         HeapReading.ROOM);
         leader.on(appended);
     }

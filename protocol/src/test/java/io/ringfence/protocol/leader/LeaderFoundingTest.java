@@ -20,6 +20,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.message.MembershipMessage.ReplicasPresent;
 import io.ringfence.protocol.message.Message;
@@ -64,7 +65,9 @@ class LeaderFoundingTest {
                         leader.state().id(),
                         founding.group(),
                         version,
-                        format));
+                        format,
+                        TypeShape.NONE,
+                        false));
     }
 
     private Founding led() {

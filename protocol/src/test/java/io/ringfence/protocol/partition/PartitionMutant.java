@@ -43,6 +43,18 @@ public enum PartitionMutant {
         }
     },
 
+    /** A message that awaits an upgrade waits at its sender. */
+    NEVER_HELD,
+    /** A message passes the held messages of its key. */
+    HELD_OVERTAKEN,
+    /** A leader decides on held messages in the order in which their retries arrive. */
+    HELD_IN_ANY_ORDER {
+        @Override
+        public SafetyRules safety() {
+            return MessageMutants.HELD_IN_ANY_ORDER;
+        }
+    },
+
     /** A node deletes a replica without asking the partition's leader. */
     DELETION_BY_THE_TABLE {
         @Override

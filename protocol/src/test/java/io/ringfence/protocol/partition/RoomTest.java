@@ -17,8 +17,8 @@ class RoomTest {
     @BeforeEach
     void report() {
         source(130, 1, 1);
-        heaps.put("r2", new Room.Heap(30 * MB, 82 * MB, Map.of()));
-        heaps.put("r3", new Room.Heap(40 * MB, 72 * MB, Map.of()));
+        heaps.put("r2", new Room.Heap(30 * MB, 82 * MB, 0, Map.of()));
+        heaps.put("r3", new Room.Heap(40 * MB, 72 * MB, 0, Map.of()));
     }
 
     /** The states take as much heap as their snapshots, and the rest of the node 10 MB. */
@@ -29,7 +29,7 @@ class RoomTest {
             replicas.put(replicas.size(), new Room.Replica(size * MB, true));
             live += size;
         }
-        heaps.put("r1", new Room.Heap(live * MB, 500 * MB, replicas));
+        heaps.put("r1", new Room.Heap(live * MB, 500 * MB, 0, replicas));
     }
 
     private Room room() {
@@ -47,7 +47,7 @@ class RoomTest {
         source(20, 1, 1);
         assertThat(room().fits("r2", 0)).isTrue();
 
-        heaps.put("r1", new Room.Heap(90 * MB, 500 * MB, heaps.get("r1").replicas()));
+        heaps.put("r1", new Room.Heap(90 * MB, 500 * MB, 0, heaps.get("r1").replicas()));
         assertThat(room().fits("r2", 0)).isFalse();
     }
 
@@ -97,7 +97,8 @@ class RoomTest {
         source(40, 1, 1);
         table = table.after(new PlacementChange.StartMove(0, new Row.Move("r1", "r2")));
         heaps.put(
-                "r2", new Room.Heap(80 * MB, 32 * MB, Map.of(0, new Room.Replica(40 * MB, false))));
+                "r2",
+                new Room.Heap(80 * MB, 32 * MB, 0, Map.of(0, new Room.Replica(40 * MB, false))));
 
         assertThat(room().overflows("r2")).isFalse();
     }

@@ -36,5 +36,13 @@ public final class MessageMutants {
                 }
             };
 
+    public static final SafetyRules HELD_IN_ANY_ORDER =
+            new SafetyRules() {
+                @Override
+                public boolean keepsHeld(boolean behindAnother) {
+                    return false;
+                }
+            };
+
     private MessageMutants() {}
 }

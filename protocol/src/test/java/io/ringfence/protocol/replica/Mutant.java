@@ -443,6 +443,8 @@ public enum Mutant {
     ACTIVE_SHAPE_IGNORED(ReleaseMutants.ACTIVE_SHAPE_IGNORED),
     /** A shape is activated once a majority has it. */
     ACTIVATED_BY_MAJORITY(ReleaseMutants.ACTIVATED_BY_MAJORITY),
+    /** The shape of an earlier release is activated again. */
+    ROLLBACK_ACTIVATED(ReleaseMutants.ROLLBACK_ACTIVATED),
     /** A release is activated although that was left to an operator. */
     OPERATOR_NOT_AWAITED(ReleaseMutants.OPERATOR_NOT_AWAITED),
     /** A dead letter keeps its whole error, whatever the limit of its outbox. */

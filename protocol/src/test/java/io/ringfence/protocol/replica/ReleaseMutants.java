@@ -23,6 +23,14 @@ final class ReleaseMutants {
                 }
             };
 
+    static final SafetyRules ROLLBACK_ACTIVATED =
+            new SafetyRules() {
+                @Override
+                public boolean keepsLaterShape(boolean rollback) {
+                    return false;
+                }
+            };
+
     static final SafetyRules OPERATOR_NOT_AWAITED =
             new SafetyRules() {
                 @Override

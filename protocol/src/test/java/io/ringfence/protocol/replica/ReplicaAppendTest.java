@@ -298,7 +298,8 @@ class ReplicaAppendTest {
                 List.of(),
                 Index.of(commit),
                 Round.ZERO,
-                true);
+                true,
+                0);
     }
 
     @Test
@@ -314,7 +315,8 @@ class ReplicaAppendTest {
                         List.of(),
                         Index.ZERO,
                         round,
-                        false));
+                        false,
+                        0));
         assertThat(r2.response(Response.Appended.class).round()).isEqualTo(round);
         r2.on(
                 new Message.Append(
@@ -325,7 +327,8 @@ class ReplicaAppendTest {
                         List.of(),
                         Index.ZERO,
                         round,
-                        false));
+                        false,
+                        0));
         assertThat(r2.response(Response.Mismatch.class).round()).isEqualTo(round);
     }
 

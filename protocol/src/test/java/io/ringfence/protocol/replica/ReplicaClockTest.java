@@ -45,7 +45,7 @@ class ReplicaClockTest {
                         .after(List.of(APPENDED), 200)
                         .after(List.of(new Event.VoteGranted(Term.of(2), L1)), 800);
 
-        assertThat(vote(clock, "1/2", 77)).isEqualTo(new ClockReading(77, OptionalLong.of(700)));
+        assertThat(vote(clock, "1/2", 77)).isEqualTo(new ClockReading(77, OptionalLong.of(700), 0));
     }
 
     @Test

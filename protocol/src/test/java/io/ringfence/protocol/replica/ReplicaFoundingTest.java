@@ -16,6 +16,7 @@ import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import java.util.List;
@@ -48,7 +49,14 @@ class ReplicaFoundingTest {
         assertThat(r2.response())
                 .isEqualTo(
                         new Response.FoundAccepted(
-                                asVoter(R2), Term.of(5), L1, OF_5.group(), 0, 0));
+                                asVoter(R2),
+                                Term.of(5),
+                                L1,
+                                OF_5.group(),
+                                0,
+                                0,
+                                TypeShape.NONE,
+                                false));
         assertThat(r2.state().standing().isVoter()).isTrue();
     }
 

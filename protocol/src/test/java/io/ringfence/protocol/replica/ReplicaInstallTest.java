@@ -100,7 +100,7 @@ class ReplicaInstallTest {
 
     @Test
     void anOfferOnAnUnknownStreamIsRejected() {
-        r2.on(new Message.InstallSnapshot(Term.of(5), L1, new StreamId(2), AT_9, R3));
+        r2.on(new Message.InstallSnapshot(Term.of(5), L1, new StreamId(2), AT_9, R3, false));
         assertThat(r2.response()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.volatileState().transfer()).isEmpty();
     }
@@ -195,7 +195,9 @@ class ReplicaInstallTest {
     void anOfferOfAnOlderTermIsFenced() {
         fetching();
         VolatileState before = r2.volatileState();
-        r2.on(new Message.InstallSnapshot(Term.of(4), L2, new StreamId(1), snapshot("4/20"), R1));
+        r2.on(
+                new Message.InstallSnapshot(
+                        Term.of(4), L2, new StreamId(1), snapshot("4/20"), R1, false));
         assertThat(r2.response(Response.Fenced.class).boundary()).isEqualTo(Boundary.SNAPSHOT);
         assertThat(r2.volatileState()).isEqualTo(before);
         assertThat(r2.on(piece(5, AT_9.id(), 0)).actions(Action.StoreChunk.class)).hasSize(1);

@@ -92,7 +92,8 @@ class ReplicaMeanwhileTest {
                         List.of(entry),
                         usual.commitIndex(),
                         usual.round(),
-                        false);
+                        false,
+                        0);
 
         assertThat(r2.writing(write, append(5, L1, "5/3", "", 3))).isZero();
     }

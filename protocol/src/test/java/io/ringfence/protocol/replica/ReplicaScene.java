@@ -111,7 +111,8 @@ public final class ReplicaScene {
                 entries,
                 Index.of(commit),
                 Round.ZERO,
-                false);
+                false,
+                0);
     }
 
     /** Decides, folds the events and updates the volatile state. Other actions are not run. */

@@ -216,7 +216,9 @@ class ReplicaSnapshotsTest {
     void aRecoveringReplicaServesNoChunks() {
         ReplicaScene r2 = holding();
         SnapshotId id = taken(SIX, 4).id();
-        r2.on(new Message.Quarantine(Term.of(1), L1, new StreamId(1), "it differs"));
+        r2.on(
+                new Message.Quarantine(
+                        Term.of(1), L1, new StreamId(1), "it differs", Optional.empty()));
         assertThat(r2.state().standing().isRecovering()).isTrue();
         assertThat(r2.on(fetch(id, 1)).actions(Action.SendChunk.class)).isEmpty();
     }
@@ -351,12 +353,15 @@ class ReplicaSnapshotsTest {
     @DisplayName("N11 A replica that differs from a quorum is durably quarantined")
     void aDivergedReplicaIsQuarantined() {
         ReplicaScene r2 = takingAndFollowing(1, SIX, 6);
-        r2.on(new Message.Quarantine(Term.of(1), L1, new StreamId(1), "it differs"));
+        r2.on(
+                new Message.Quarantine(
+                        Term.of(1), L1, new StreamId(1), "it differs", Optional.empty()));
         assertThat(r2.events()).isEqualTo(List.of(new Event.Quarantined("it differs")));
         assertThat(r2.actions(Action.ReportCritical.class)).hasSize(1);
         assertThat(r2.volatileState().leader()).isEmpty();
         Message.Quarantine again =
-                new Message.Quarantine(Term.of(1), L1, new StreamId(1), "it differs");
+                new Message.Quarantine(
+                        Term.of(1), L1, new StreamId(1), "it differs", Optional.empty());
         assertThat(r2.on(again).response()).isInstanceOf(Response.StreamUnknown.class);
         assertThat(r2.events()).isEmpty();
     }
@@ -365,7 +370,9 @@ class ReplicaSnapshotsTest {
     @DisplayName("F3 A verdict of an older term is fenced")
     void aVerdictOfAnOlderTermIsFenced() {
         ReplicaScene r2 = takingAndFollowing(5, SIX, 6);
-        r2.on(new Message.Quarantine(Term.of(4), L1, new StreamId(1), "it differs"));
+        r2.on(
+                new Message.Quarantine(
+                        Term.of(4), L1, new StreamId(1), "it differs", Optional.empty()));
         assertThat(r2.response()).isInstanceOf(Response.Fenced.class);
         assertThat(r2.state().standing().isVoter()).isTrue();
     }

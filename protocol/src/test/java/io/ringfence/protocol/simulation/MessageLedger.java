@@ -1,6 +1,7 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.effects.EventId;
@@ -10,6 +11,7 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,8 @@ import java.util.TreeSet;
 
 /** A plain model of the messages in the committed logs of all partitions, and their properties. */
 final class MessageLedger {
+    static final String OTHER_KEYS = "a held message delays no other key";
+    private static final String KEY_ORDER = "the messages of a key are decided once and in order";
     private static final String ONCE = "each message arrives once and in order";
 
     /** What follows from the log of one partition. */
@@ -34,10 +38,14 @@ final class MessageLedger {
 
         private final Set<String> parked = new TreeSet<>();
 
+        /** The entry that has held each message, in the order of the log. */
+        private final Map<String, EntryId> held = new LinkedHashMap<>();
+
+        private EntryId movedAt = EntryId.ZERO;
         private Optional<EntryId> frozenAt = Optional.empty();
     }
 
-    private record Message(int from, int to, EventId previous, EventId id) {}
+    private record Message(int from, int to, EventId previous, EventId id, Payload command) {}
 
     private final List<Book> books = new ArrayList<>();
 
@@ -76,10 +84,23 @@ final class MessageLedger {
             decided.ifPresent(id -> count("parked messages decided"));
             return;
         }
-        String id = decided.or(() -> parkedBy(c)).orElse(null);
+        String id = decided.or(() -> parkedBy(c)).or(() -> heldBy(c)).orElse(null);
         if (id == null) return;
         Message m = everSent.get(id);
         Ledger.check(m != null && m.to() == partition, ONCE, "it was not sent:", id, partition);
+        Optional<String> first = firstHeld(book, SimRollout.keyOf(m.command()));
+        if (outbox.equals(Envelope.HELD)) {
+            Ledger.check(first.equals(Optional.of(id)), KEY_ORDER, "not the first:", id, first);
+            countRelease(book, book.held.get(id), entry.id(), decided.isPresent());
+            return;
+        }
+        if (heldBy(c).isPresent()) {
+            boolean waits = first.isPresent() || SimRollout.isNew(m.command());
+            Ledger.check(waits, OTHER_KEYS, "it is held:", id);
+        } else {
+            Ledger.check(first.isEmpty(), KEY_ORDER, "it overtakes:", id, first);
+            if (!book.held.isEmpty()) count("messages that passed held ones");
+        }
         // An accepted gap may have moved the position beyond the previous message.
         EventId last = received(m.from(), partition);
         Ledger.check(
@@ -91,9 +112,29 @@ final class MessageLedger {
         count(m.from() == partition ? "messages to the own partition" : "messages");
     }
 
+    private Optional<String> firstHeld(Book book, String key) {
+        return book.held.keySet().stream()
+                .filter(id -> SimRollout.keyOf(everSent.get(id).command()).equals(key))
+                .findFirst();
+    }
+
+    private void countRelease(Book book, EntryId heldAt, EntryId now, boolean decided) {
+        count(decided ? "held messages decided" : "held messages parked");
+        if (!heldAt.epoch().equals(now.epoch())) count("messages held during a failover");
+        if (heldAt.compareTo(book.movedAt) < 0) count("messages held during a move");
+    }
+
     private static Optional<String> parkedBy(Content.Decided c) {
+        return storedIn(Envelope.PARKED, c);
+    }
+
+    private static Optional<String> heldBy(Content.Decided c) {
+        return storedIn(Envelope.HELD, c);
+    }
+
+    private static Optional<String> storedIn(String outbox, Content.Decided c) {
         return c.effects().sent().stream()
-                .filter(sent -> sent.failure().isPresent())
+                .filter(sent -> sent.outbox().equals(outbox))
                 .map(sent -> SimMessageMachine.idOf(sent.command()))
                 .findFirst();
     }
@@ -101,12 +142,17 @@ final class MessageLedger {
     private void record(int partition, Entry entry) {
         Book book = books.get(partition);
         book.log.add(entry);
+        if (entry.content() instanceof Content.MembersChanged m && m.members().areChanging()) {
+            book.movedAt = entry.id();
+        }
         if (!(entry.content() instanceof Content.Decided c)) return;
         c.effects()
                 .acknowledged()
                 .ifPresent(a -> book.received.merge(a.outbox(), a.upTo(), EventId::max));
         SimMessageMachine.decidedMessage(c).ifPresent(book.parked::remove);
         parkedBy(c).ifPresent(book.parked::add);
+        SimMessageMachine.decidedMessage(c).or(() -> parkedBy(c)).ifPresent(book.held::remove);
+        heldBy(c).ifPresent(id -> book.held.put(id, entry.id()));
         c.effects()
                 .acknowledged()
                 .filter(a -> a.outbox().equals(Freeze.START.outbox()))
@@ -119,9 +165,10 @@ final class MessageLedger {
                                                         at -> at.compareTo(a.upTo().entry()) > 0));
         List<Sent> sent = c.effects().sent();
         for (int i = 0; i < sent.size(); i++) {
-            if (sent.get(i).failure().isPresent()) continue;
+            if (!Envelope.isToPartition(sent.get(i).outbox())) continue;
             int to = Envelope.receiverOf(sent.get(i).outbox());
-            Message m = new Message(partition, to, sent(partition, to), new EventId(entry.id(), i));
+            EventId id = new EventId(entry.id(), i);
+            Message m = new Message(partition, to, sent(partition, to), id, sent.get(i).command());
             everSent.put(SimMessageMachine.idOf(sent.get(i).command()), m);
             book.sent.put(to, m.id());
         }
@@ -141,10 +188,11 @@ final class MessageLedger {
         return books.get(to).received.getOrDefault(Envelope.inboxFrom(from), EventId.ZERO);
     }
 
-    /** Whether all that the partition has sent has arrived, and none of its messages is parked. */
+    /** Whether all that the partition has sent has arrived, and nothing is held or parked. */
     boolean isDrained(int partition) {
         Book book = books.get(partition);
         return book.parked.isEmpty()
+                && book.held.isEmpty()
                 && book.sent.keySet().stream()
                         .noneMatch(to -> sent(partition, to).isAfter(received(partition, to)));
     }

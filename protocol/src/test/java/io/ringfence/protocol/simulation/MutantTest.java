@@ -117,6 +117,7 @@ class MutantTest {
         }
 
         draws.with("releases", OF_RELEASES.contains(mutant));
+        draws.with("entities", mutant == Mutant.ROLLBACK_ACTIVATED);
         if (OF_RELEASES.contains(mutant)) {
             draws.with("decisions", true).with("data format of steps", true);
         }

@@ -111,8 +111,10 @@ final class PartitionSimulation {
         for (int step = 0; step < steps; step++) {
             groups.get(step % groups.size()).faultyStep();
             operator.onFaultyStep();
+            cluster.rollout.onFaultyStep();
             if (recovers && step == steps / 2) new SimRecovery(cluster).strike();
         }
+        cluster.rollout.finish();
     }
 
     private void scenarios(List<Simulation> groups) {
@@ -120,6 +122,7 @@ final class PartitionSimulation {
         if (draws.has("stale table", 20)) then(this::wipeFirstNode);
         if (draws.has("full of messages", 20)) fillHeaps();
         if (draws.has("freeze", 25)) then(this::freeze);
+        if (cluster.rollout.isActive() && draws.has("stalled rollout", 40)) stallRollout();
         if (draws.has("dead node drained", 20)) then(this::drainDeadNode);
         if (draws.has("late recovery", 25)) then(new SimRecovery(cluster)::strike);
         // These scenarios have time limits, in which nothing else moves a leader.
@@ -178,6 +181,28 @@ final class PartitionSimulation {
                 () -> partitions().noneMatch(p -> cluster.effects(p).isFrozen()));
     }
 
+    /** One key waits. All other messages drain, also after its leader's node is lost for good. */
+    private void stallRollout() {
+        cluster.rollout.stall();
+        cluster.traffic = Traffic.ANY;
+        table.pass(2 * REQUEST_MILLIS);
+        cluster.traffic = Traffic.NONE;
+        partitions()
+                .filter(p -> !cluster.effects(p).outbox(Envelope.HELD).isEmpty())
+                .mapToObj(cluster.partitions()::get)
+                .findFirst()
+                .flatMap(Simulation::leader)
+                .map(table::beside)
+                .ifPresent(this::drainDead);
+        cluster.require(
+                MessageLedger.OTHER_KEYS,
+                table.catchUpMillis(),
+                () -> partitions().allMatch(p -> cluster.effects(p).messageBytes() == 0));
+        table.count("rollouts stalled");
+        cluster.rollout.finish();
+        rest();
+    }
+
     /** An initial node loses its disk, and is cut off once it has the first rows again. */
     private void wipeFirstNode() {
         SimNode n = cluster.nodes().get(0);
@@ -194,7 +219,10 @@ final class PartitionSimulation {
     }
 
     private void drainDeadNode() {
-        SimNode dead = cluster.nodes().get(chance.nextInt(cluster.nodes().size()));
+        drainDead(cluster.nodes().get(chance.nextInt(cluster.nodes().size())));
+    }
+
+    private void drainDead(SimNode dead) {
         table.crash(dead);
         repeat(
                 "a dead node can be drained",

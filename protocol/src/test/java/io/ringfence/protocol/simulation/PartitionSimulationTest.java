@@ -38,6 +38,11 @@ class PartitionSimulationTest {
                         "messages",
                         "messages to the own partition",
                         "parked messages decided",
+                        "held messages decided",
+                        "messages that passed held ones",
+                        "messages held during a failover",
+                        "messages held during a move",
+                        "rollouts stalled",
                         "StartMove",
                         "Withdraw",
                         "Demote",
@@ -84,6 +89,9 @@ class PartitionSimulationTest {
         "FULL_FOR_MESSAGES, 1, accepted messages drain",
         "FREEZE_IGNORED, 1, a frozen partition starts nothing",
         "MESSAGES_FROZEN, 3, accepted messages drain",
+        "NEVER_HELD, 1, a held message delays no other key",
+        "HELD_OVERTAKEN, 1, the messages of a key are decided once and in order",
+        "HELD_IN_ANY_ORDER, 3, the messages of a key are decided once and in order",
         "DELETION_BY_THE_TABLE, 6, no voter's replica is deleted",
         "BOOTSTRAP_BY_A_STALE_TABLE, 1, one leader an epoch",
         "DATA_AWAITS_THE_TABLE, 5, a partition with a majority serves",
@@ -113,6 +121,8 @@ class PartitionSimulationTest {
             case REPLIES_THROTTLED -> with(seed, "calm start");
             case FULL_FOR_MESSAGES -> with(seed, "full of messages");
             case FREEZE_IGNORED, MESSAGES_FROZEN -> with(seed, "freeze");
+            case NEVER_HELD, HELD_OVERTAKEN, HELD_IN_ANY_ORDER ->
+                    with(seed, "calm start", SimRollout.FEATURE, "stalled rollout");
             case DELETION_BY_THE_TABLE -> with(seed, "calm start", "drains");
             case BOOTSTRAP_BY_A_STALE_TABLE ->
                     with(seed, "one initial node", "stale table").with("snapshots", false);
@@ -123,7 +133,7 @@ class PartitionSimulationTest {
     }
 
     private static SimChance with(long seed, String... features) {
-        SimChance draws = new SimChance(seed);
+        SimChance draws = new SimChance(seed).with(SimRollout.FEATURE, false);
         for (String each : features) draws.with(each, true);
         return draws;
     }

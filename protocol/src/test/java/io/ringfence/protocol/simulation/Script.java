@@ -153,7 +153,10 @@ final class Script {
             case "correct" -> node(w[1]).faultyApply = false;
             case "deploy" ->
                     node(w[1]).release =
-                            new SimRelease(Integer.parseInt(w[2]), Boolean.parseBoolean(w[3]));
+                            new SimRelease(
+                                    Integer.parseInt(w[2]),
+                                    Boolean.parseBoolean(w[3]),
+                                    Boolean.parseBoolean(w[4]));
             case "activate" -> world.calls().activate(node(w[1]));
             case "misapply" -> world.faults().misapply(node(w[1]));
             case "flip" ->

@@ -229,11 +229,12 @@ final class ScriptGiven {
                         entries(w, "entries"),
                         Index.of(number(w, "commit", 0)),
                         new Round(number(w, "round", 0)),
-                        false);
+                        false,
+                        0);
             }
             case "InstallSnapshot" -> {
                 ReplicaId source = ReplicaId.of(value(w, "source").orElse("r1"));
-                return new Message.InstallSnapshot(term, by, stream, snapshot(w), source);
+                return new Message.InstallSnapshot(term, by, stream, snapshot(w), source, false);
             }
             case "ChunkFetched" -> {
                 return new SnapshotChunkMessage.ChunkFetched(
@@ -244,7 +245,8 @@ final class ScriptGiven {
                 return new Message.HoldVote(term, by, stream, round, number(w, "millis", 1_000));
             }
             case "Quarantine" -> {
-                return new Message.Quarantine(term, by, stream, "somebody said so");
+                return new Message.Quarantine(
+                        term, by, stream, "somebody said so", Optional.empty());
             }
             default -> throw new IllegalArgumentException("no message " + w[3]);
         }

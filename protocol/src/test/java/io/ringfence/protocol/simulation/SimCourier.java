@@ -197,4 +197,9 @@ final class SimCourier implements CourierPort {
     public void parked(OutboxQueue parked) {
         group.count("parked messages rejected again");
     }
+
+    @Override
+    public void held(Optional<String> why) {
+        if (why.isPresent()) group.count("held messages rejected again");
+    }
 }

@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
 /**
  * The state machine of a partition. A client's command or a timer starts a chain of messages. Each
  * is answered, or passed on to any partition, also its own, or to several. Some are rejected until
- * the release is corrected. A message reads {@code m SENDER ID HOPS PADDING}.
+ * the release is corrected. A message reads {@code m SENDER ID HOPS PADDING}, and {@link
+ * SimRollout} chooses the letter of its padding.
  */
 final class SimMessageMachine implements SimDecisions.Machine {
     /** One receiver's room holds a few requests, or two large replies. */
@@ -29,6 +30,9 @@ final class SimMessageMachine implements SimDecisions.Machine {
     private static final int SMALL_BYTES = 48;
     private static final int LARGE_BYTES = 400;
     private static final int HOPS_MAX = 3;
+
+    /** The event that no node can read during a rollout. */
+    private static final Payload NEW = Payload.utf8("new");
 
     /** What the decisions of all partitions do. */
     enum Traffic {
@@ -78,7 +82,24 @@ final class SimMessageMachine implements SimDecisions.Machine {
         int bytes = grows && dice.nextBoolean() ? LARGE_BYTES : SMALL_BYTES;
         EntryEffects effects =
                 hops == 0 ? EntryEffects.NONE : sending(command.id(), to, hops - 1, bytes);
-        return SimDecisions.accepted(state, command.id(), List.of(Payload.utf8(words[2])), effects);
+        Payload id = Payload.utf8(words[2]);
+        List<Payload> events = SimRollout.isNew(payload) ? List.of(id, NEW) : List.of(id);
+        return SimDecisions.accepted(state, command.id(), events, effects);
+    }
+
+    @Override
+    public Optional<String> unreadable(EncodedDecision<EntryId> decision, int format) {
+        boolean waits = !cluster.rollout.isOver() && decision.events().contains(NEW);
+        return waits ? Optional.of("its event is new") : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> keyOf(Payload message, int format) {
+        return switch (cluster.rules) {
+            case NEVER_HELD -> Optional.empty();
+            case HELD_OVERTAKEN -> Optional.of(idOf(message));
+            default -> Optional.of(SimRollout.keyOf(message));
+        };
     }
 
     @Override
@@ -123,7 +144,8 @@ final class SimMessageMachine implements SimDecisions.Machine {
                             + " "
                             + hops
                             + " ";
-            sent.add(Sent.to(to, Payload.utf8(text + "x".repeat(bytes - text.length()))));
+            String letter = String.valueOf(cluster.rollout.letter());
+            sent.add(Sent.to(to, Payload.utf8(text + letter.repeat(bytes - text.length()))));
         }
         return EntryEffects.NONE.sending(sent);
     }

@@ -3,6 +3,7 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.partition.Layout;
 import io.ringfence.protocol.partition.PartitionMutant;
 import io.ringfence.protocol.partition.Placement;
@@ -47,6 +48,7 @@ final class SimPartitions {
     final Simulation table;
     final MessageLedger messages;
     final SimRequests requests;
+    final SimRollout rollout;
     final Layout layout;
 
     SimMessageMachine.Traffic traffic = SimMessageMachine.Traffic.ANY;
@@ -73,6 +75,8 @@ final class SimPartitions {
         // A real table is idle between its changes.
         draws.with("clients", draws.has("busy table", 25));
         SimSettings settings = SimSettings.drawn(draws);
+        this.rollout = new SimRollout(draws);
+        if (rollout.isActive()) settings = settings.withFormat(Feature.HELD_MESSAGES.format());
         // Without a joiner, SimDisks would take the members to be fixed.
         int all = Math.max(size.nodes(), size.initial() + 1);
         this.table =

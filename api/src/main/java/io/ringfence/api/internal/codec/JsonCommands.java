@@ -69,7 +69,7 @@ public record JsonCommands<C, R>(
 
     @Override
     public byte[] encodeReply(R value, int version) {
-        if (!wholeReplies || !reply.hasKotlin()) return remembered(value, version);
+        if (!wholeReplies || !reply.omitsDefaults()) return remembered(value, version);
         byte[] json = written(reply.as(MissingFields.Use.WHOLE_REPLY), value);
         byte[] marked = Arrays.copyOf(json, json.length + 1);
         marked[json.length] = WHOLE;

@@ -4,6 +4,7 @@ import io.ringfence.api.EventCodec;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.values.Difference;
+import io.ringfence.protocol.types.TypeGraph;
 import java.util.function.Supplier;
 
 /** Converts the default JSON codecs to a data format. A user's own codec has only one format. */
@@ -25,7 +26,7 @@ public final class JsonFormat {
     /** The codec with the defaults that a group has stored. */
     public static <E> EventCodec<E> with(Supplier<MissingFields> stored, EventCodec<E> codec) {
         return codec instanceof JsonEvents<E> json
-                ? new JsonEvents<>(json.event().with(stored))
+                ? new JsonEvents<>(json.event().with(stored, TypeGraph.ROOT, ReleaseTypes.EVENTS))
                 : codec;
     }
 

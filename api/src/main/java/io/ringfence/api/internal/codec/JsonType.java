@@ -44,6 +44,9 @@ public final class JsonType<T> {
     /** Asked at each call, because a replica learns its group's defaults from the log. */
     private final Supplier<MissingFields> missing;
 
+    /** Gives null unless these are the commands or events of a group, and are or were a record. */
+    private final Supplier<OriginalRecord> original;
+
     private record Cached<V>(MissingFields of, V value) {}
 
     // Created on first use; two threads may each create one.
@@ -58,8 +61,10 @@ public final class JsonType<T> {
             JsonForm form,
             JavaType declared,
             boolean first,
-            Supplier<MissingFields> missing) {
+            Supplier<MissingFields> missing,
+            Supplier<OriginalRecord> original) {
         this.missing = missing;
+        this.original = original;
         this.mappers = mappers;
         this.form = form;
         this.declared = declared;
@@ -73,7 +78,8 @@ public final class JsonType<T> {
                 form,
                 TypeFactory.defaultInstance().constructType(type),
                 false,
-                () -> MissingFields.UNSHAPED);
+                () -> MissingFields.UNSHAPED,
+                () -> null);
     }
 
     /** Another type with the same modules and form. */
@@ -82,19 +88,21 @@ public final class JsonType<T> {
     }
 
     /** This type in the form that leaves out no field. */
-    JsonType<T> whole() {
+    public JsonType<T> whole() {
         return of(mappers, JsonForm.WHOLE, declared);
     }
 
     JsonType<T> in(int format) {
         boolean wanted = !Feature.ORDERED_JSON.isActive(format);
-        return wanted == first ? this : new JsonType<>(mappers, form, declared, wanted, missing);
+        return wanted == first
+                ? this
+                : new JsonType<>(mappers, form, declared, wanted, missing, original);
     }
 
     /** This type for a state machine version. Version 0 implies the first data format. */
     JsonType<T> forVersion(int version) {
         return version == 0
-                ? new JsonType<>(mappers, JsonForm.WHOLE, declared, true, missing)
+                ? new JsonType<>(mappers, JsonForm.WHOLE, declared, true, missing, original)
                 : this;
     }
 
@@ -102,12 +110,34 @@ public final class JsonType<T> {
     public JsonType<T> with(Supplier<MissingFields> stored) {
         boolean affected =
                 hasKotlin() || ShapeWalk.hasInitialValues(in(Feature.ORDERED_JSON.format()));
-        return affected ? new JsonType<>(mappers, form, declared, first, stored) : this;
+        return affected ? new JsonType<>(mappers, form, declared, first, stored, original) : this;
+    }
+
+    /** Like {@link #with(Supplier)}, for the commands or events at that member of the shape. */
+    public JsonType<T> with(Supplier<MissingFields> stored, String owner, String member) {
+        String place = owner + "." + member;
+        return new JsonType<>(
+                mappers,
+                form,
+                declared,
+                first,
+                with(stored).missing,
+                () -> stored.get().originals().get(place));
+    }
+
+    /** Whether the JSON may leave out a field that is not blank. */
+    boolean omitsDefaults() {
+        return hasKotlin() || !missing.get().omitted().isEmpty();
     }
 
     /** Whether the group has stored initial values that differ from those of this release. */
     boolean hasStoredInitialValues() {
         return !missing.get().initial().isEmpty();
+    }
+
+    /** Whether stored JSON may lack fields whose defaults only the group knows (ADR 0073). */
+    public boolean needsGroup() {
+        return omitsDefaults() || hasStoredInitialValues();
     }
 
     AbsentValues absentValues() {
@@ -116,12 +146,12 @@ public final class JsonType<T> {
 
     /** This type for commands or whole replies. */
     JsonType<T> as(MissingFields.Use use) {
-        if (first || !hasKotlin()) return this;
+        if (first || !omitsDefaults()) return this;
         MissingFields now = missing.get();
         Cached<JsonType<T>> known = used;
         if (isFor(known, now) && known.value().missing.get().use() == use) return known.value();
         MissingFields wanted = now.in(use);
-        JsonType<T> type = new JsonType<>(mappers, form, declared, false, () -> wanted);
+        JsonType<T> type = new JsonType<>(mappers, form, declared, false, () -> wanted, original);
         used = new Cached<>(now, type);
         return type;
     }
@@ -208,7 +238,17 @@ public final class JsonType<T> {
      * @throws IllegalArgumentException if the value cannot be written as JSON
      */
     byte[] write(T value) {
-        byte[] direct = flat().write(value);
+        OriginalRecord record = original.get();
+        return record == null ? writeDeclared(value) : record.stored(writeDeclared(value));
+    }
+
+    private byte[] asDeclared(byte[] json) {
+        OriginalRecord record = original.get();
+        return record == null ? json : record.declared(json);
+    }
+
+    private byte[] writeDeclared(T value) {
+        byte[] direct = missing.get().omitted().isEmpty() ? flat().write(value) : null;
         if (direct != null) return direct;
 
         try {
@@ -269,7 +309,7 @@ public final class JsonType<T> {
      * @throws IllegalArgumentException if the bytes are not a valid value of this type
      */
     T read(byte[] bytes) {
-        return read(bytes, false);
+        return read(asDeclared(bytes), false);
     }
 
     /** Like {@link #read(byte[])}, but skips the fields that only a later release knows. */
@@ -304,7 +344,7 @@ public final class JsonType<T> {
 
     /** Reads, and fails, exactly like the builds that support only the first data format. */
     T readAsFirstBuilds(byte[] bytes) {
-        return parsed(() -> mappers.first(form).readerFor(declared).readValue(bytes));
+        return parsed(() -> mappers.first(form).readerFor(declared).readValue(asDeclared(bytes)));
     }
 
     private interface Parsing<T> {

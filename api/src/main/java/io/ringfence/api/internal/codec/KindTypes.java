@@ -3,34 +3,29 @@ package io.ringfence.api.internal.codec;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ringfence.api.EventCodec;
-import io.ringfence.api.internal.values.ValueText;
+import java.lang.reflect.Type;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The JSON of one kind of entity. Entities exist only in data formats that have shapes. */
+/**
+ * The JSON of one kind of entity. Entities exist only in data formats that have shapes.
+ *
+ * @param former the earlier revisions of the state, from the first on
+ */
 public record KindTypes<S, C, E, R>(
-        JsonType<S> state, JsonType<C> command, JsonType<E> event, JsonType<R> reply) {
+        JsonType<S> state,
+        JsonType<C> command,
+        JsonType<E> event,
+        JsonType<R> reply,
+        List<JsonType<?>> former) {
 
     /**
-     * A value of the user, and the name of its kind.
+     * A value of the user, and the name of its kind, or of its revision.
      *
      * @param value null if only the kind has to be known
      */
     public record Part(String kind, Object value) {}
-
-    /** A command names a kind of entity that this release does not have. */
-    public static final class UnknownKind extends IllegalArgumentException {
-        private final String name;
-
-        public UnknownKind(String name) {
-            super("the group has no kind of entity named " + ValueText.of(name));
-            this.name = name;
-        }
-
-        String subject() {
-            return "the kind of entity " + ValueText.of(name);
-        }
-    }
 
     /**
      * @param generic the interface whose four type arguments the class declares
@@ -38,7 +33,7 @@ public record KindTypes<S, C, E, R>(
      * @throws IllegalArgumentException if a type argument is missing
      */
     public static <S, C, E, R> KindTypes<S, C, E, R> of(
-            Class<?> kind, Class<?> generic, EventCodec<?> mapping) {
+            Class<?> kind, Class<?> generic, EventCodec<?> mapping, List<Type> former) {
         JavaType[] types =
                 TypeFactory.defaultInstance().constructType(kind).findTypeParameters(generic);
         if (types.length != 4 || Stream.of(types).anyMatch(JavaType::isJavaLangObject)) {
@@ -52,16 +47,27 @@ public record KindTypes<S, C, E, R>(
                 json.other(types[0]),
                 json.other(types[1]),
                 json.other(types[2]),
-                json.other(types[3]));
+                json.other(types[3]),
+                former.stream().<JsonType<?>>map(json::other).toList());
     }
 
-    public KindTypes<S, C, E, R> with(Supplier<MissingFields> stored) {
+    public KindTypes<S, C, E, R> with(Supplier<MissingFields> stored, String kind) {
         return new KindTypes<>(
-                state.with(stored), command.with(stored), event.with(stored), reply.with(stored));
+                state.with(stored),
+                command.with(stored, ReleaseTypes.COMMANDS, kind),
+                event.with(stored, ReleaseTypes.EVENTS, kind),
+                reply.with(stored),
+                former.stream().<JsonType<?>>map(each -> each.with(stored)).toList());
+    }
+
+    /** The types that the role has had, of which the last is the current one. */
+    public List<JsonType<?>> revisionsOf(String role) {
+        if (!role.equals(ReleaseTypes.STATE)) return List.of(of(role));
+        return Stream.concat(former.stream(), Stream.of(state)).toList();
     }
 
     /** The type that has one of the roles of {@link ReleaseTypes}. */
-    public JsonType<?> of(String role) {
+    private JsonType<?> of(String role) {
         return switch (role) {
             case ReleaseTypes.STATE -> state;
             case ReleaseTypes.COMMANDS -> command;
@@ -73,15 +79,5 @@ public record KindTypes<S, C, E, R>(
 
     public Class<?> classOf(String role) {
         return of(role).type().getRawClass();
-    }
-
-    /** The JSON of a state including the fields that are not stored, because they are blank. */
-    public byte[] withAllFields(S value) {
-        return state.whole().write(value);
-    }
-
-    /** Whether a stored state may lack fields whose defaults only the group knows (ADR 0073). */
-    public boolean stateHasDefaults() {
-        return state.hasKotlin() || state.hasStoredInitialValues();
     }
 }

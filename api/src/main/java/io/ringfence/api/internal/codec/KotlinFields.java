@@ -109,23 +109,25 @@ record KotlinFields(JsonMappers mappers, JsonForm form, MissingFields missing) {
         if (stored != null && stored.startsWith(TypeShape.PRESET)) {
             return value -> value == null && stored.equals(TypeShape.PRESET + "null");
         }
-        if (stored != null) {
-            // The mapper is still being built, so the default is read later.
-            Map<String, Optional<Object>> once = new ConcurrentHashMap<>();
-            return value -> {
-                Object expected =
-                        once.computeIfAbsent(stored, json -> Optional.ofNullable(read(json, type)))
-                                .orElse(null);
-                return Objects.deepEquals(value, expected)
-                        && Difference.between(value, expected).isEmpty();
-            };
-        }
+        if (stored != null) return isDefault(stored, type);
         Predicate<Object> blank = OmittedFields.isBlank(type, form);
         if (missing.use() == Use.COMMAND
                 && hasOtherDefault(owner.getBeanClass(), property, blank)) {
             return any -> false;
         }
         return missing.shaped() ? blank : unshaped;
+    }
+
+    /** The mapper is still being built, so the stored default is read at the first test. */
+    Predicate<Object> isDefault(String stored, JavaType type) {
+        Map<String, Optional<Object>> once = new ConcurrentHashMap<>();
+        return value -> {
+            Object expected =
+                    once.computeIfAbsent(stored, json -> Optional.ofNullable(read(json, type)))
+                            .orElse(null);
+            return Objects.deepEquals(value, expected)
+                    && Difference.between(value, expected).isEmpty();
+        };
     }
 
     /** Whether the field declares a default that may not be blank. */

@@ -61,6 +61,14 @@ final class OmittedFields {
                 writers.add(field);
                 continue;
             }
+            String added =
+                    kotlin.missing().omitted().get(new Name(type.getBeanClass(), field.getName()));
+            if (added != null && kotlin.missing().use() != MissingFields.Use.WHOLE_REPLY) {
+                writers.add(
+                        new Omitting(
+                                field, kotlin.isDefault(added, field.getType()), any -> false));
+                continue;
+            }
             Predicate<Object> omitted =
                     blank || parameters.contains(field.getName())
                             ? isBlank(field.getType(), form)

@@ -76,7 +76,7 @@ final class ShapeWalk {
             boolean ofKotlin) {}
 
     /** A field of a Java class that has an initial value. */
-    record Initial(InitialValues.Slot slot, AbsentValues.Absent value) {
+    record Initial(Class<?> owner, InitialValues.Slot slot, AbsentValues.Absent value) {
         /** Only trials show what the code of a constructor or of a builder substitutes. */
         Optional<String> whyNotConstant() {
             Optional<String> why =
@@ -145,10 +145,15 @@ final class ShapeWalk {
         SortedMap<String, String> members = define(role, Form.CHOICE, ofKind);
         kinds.forEach(
                 (name, kind) -> {
-                    root = kind.of(role);
-                    mapper = root.mapper();
                     prefix = name + ":";
-                    members.put(name, nameOf(root.type(), prefix + role));
+                    int revision = 0;
+                    for (JsonType<?> each : kind.revisionsOf(role)) {
+                        root = each;
+                        mapper = root.mapper();
+                        members.put(
+                                TypeGraph.revision(name, ++revision),
+                                nameOf(root.type(), prefix + role));
+                    }
                 });
     }
 
@@ -181,7 +186,7 @@ final class ShapeWalk {
             var slot =
                     new InitialValues.Slot(
                             of.root().form(), created, field.getName(), field.getMember());
-            initial.put(name, new Initial(slot, value));
+            initial.put(name, new Initial(of.type().getRawClass(), slot, value));
         }
     }
 

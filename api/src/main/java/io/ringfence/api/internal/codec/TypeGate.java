@@ -64,7 +64,7 @@ public final class TypeGate {
 
     /** The name that a failure to decode complains of, if a later release may know that name. */
     public static Optional<String> unknownName(Throwable failure) {
-        if (failure instanceof KindTypes.UnknownKind e) return Optional.of(e.subject());
+        if (failure instanceof AwaitsUpgrade e) return e.unknown();
         Throwable cause = failure.getCause();
         if (cause instanceof UnrecognizedPropertyException e) {
             return Optional.of(unknown(Form.RECORD, e.getReferringClass(), e.getPropertyName()));

@@ -84,7 +84,7 @@ class ClientSerializerTest {
         List<ClientWire> samples = new ArrayList<>();
         samples.add(new ClientWire.Connect(service.getRef(), true));
         samples.add(new ClientWire.ProcessEnded("akka://test@127.0.0.1:25520"));
-        samples.add(new ClientWire.Connected(gateway.getRef(), true, true));
+        samples.add(new ClientWire.Connected(gateway.getRef(), true, true, List.of()));
         List<ClientWire.Claim> claims =
                 List.of(
                         new ClientWire.Claim("g", new GroupIdentity(7, "r1-a+b")),

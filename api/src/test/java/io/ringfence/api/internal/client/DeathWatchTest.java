@@ -202,7 +202,7 @@ class DeathWatchTest {
                                 m.replyTo()
                                         .tell(
                                                 new ClientWire.Connected(
-                                                        context.getSelf(), true, true));
+                                                        context.getSelf(), true, true, List.of()));
                             } else if (message instanceof ClientWire.Request m) {
                                 context.scheduleOnce(
                                         SILENCE,

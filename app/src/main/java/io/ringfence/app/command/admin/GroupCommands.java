@@ -166,8 +166,9 @@ public final class GroupCommands {
             name = "activate",
             description = {
                 "Activates the release that all nodes run, and prints what is active.",
-                "A group with ringfence.activation = manual waits for this. Afterwards no node can"
-                        + " be rolled back. Exit code 1 if a node is down, or runs another release."
+                "A group with ringfence.activation = manual waits for this. Afterwards only a"
+                        + " group of entities can be rolled back. Exit code 1 if a node is down, or"
+                        + " runs another release."
             })
     public static final class Activate extends ClientCommand {
         @Override
@@ -175,6 +176,9 @@ public final class GroupCommands {
             JsonNode active =
                     Json.of(client().sendRepeatable(client().request("/v1/activate").as("POST")));
             String release = active.path("summary").asText("the release that all nodes run");
+            if (active.path("rolledBack").asBoolean()) {
+                release += ". This node runs an earlier release, which is not activated again";
+            }
             return printResult(active, "active: " + Table.plain(release));
         }
     }

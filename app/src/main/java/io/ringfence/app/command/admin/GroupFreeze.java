@@ -7,6 +7,7 @@ import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.Deadline;
+import io.ringfence.protocol.effects.Envelope;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,6 +116,12 @@ public final class GroupFreeze implements AutoCloseable {
             if (each.path("deadLetters").asLong() > 0) {
                 throw refusal(
                         "dead letters cannot move; run ringfence outbox retry or drop first",
+                        outboxes);
+            }
+            if (each.path("name").asText().equals(Envelope.HELD)) {
+                throw refusal(
+                        "held messages cannot move; first finish the upgrade that they await, or"
+                                + " run ringfence outbox drop for each",
                         outboxes);
             }
             if (each.path("stopped").isTextual()) throw refusal("an outbox has stopped", outboxes);

@@ -10,6 +10,7 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.protocol.effects.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -227,7 +228,8 @@ public final class OutboxCommands {
                                     NodeCalls.escaped(name),
                                     action,
                                     all ? "all=true" : "event=" + NodeCalls.escaped(event));
-            String which = all ? " all dead letters" : " the dead letter " + event;
+            String one = name.equals(Envelope.HELD) ? " the message " : " the dead letter ";
+            String which = all ? " all dead letters" : one + event;
             return post(path).print(done + which + " of " + name, each -> changed(done, each));
         }
 
@@ -245,7 +247,9 @@ public final class OutboxCommands {
         }
     }
 
-    @Command(name = "drop", description = "Removes dead letters. This cannot be undone.")
+    @Command(
+            name = "drop",
+            description = "Removes dead letters, or one of messages.held. This cannot be undone.")
     public static final class Drop extends DeadLetterCommand {
         @Override
         public Integer call() {

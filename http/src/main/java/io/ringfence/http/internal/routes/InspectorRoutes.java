@@ -133,12 +133,12 @@ public final class InspectorRoutes {
                 switch (kind) {
                     case STATE -> request.query("path").orElse("");
                     case ENTITIES ->
-                            kindOfEntity(request) + "/" + request.query("prefix").orElse("");
+                            kindOfEntity(own, request) + "/" + request.query("prefix").orElse("");
                     case ENTITY ->
                             Refusal.validated(
                                     () ->
                                             EntityIds.of(
-                                                    kindOfEntity(request),
+                                                    kindOfEntity(own, request),
                                                     request.query("key").orElse("")));
                     default -> PercentEncoding.decode("outbox", outbox);
                 };
@@ -152,12 +152,12 @@ public final class InspectorRoutes {
         }
     }
 
-    private String kindOfEntity(Request request) {
+    private String kindOfEntity(Inspector own, Request request) {
         if (kinds.isEmpty()) {
             throw Refusal.badRequest("only the address of a group of entities has entities");
         }
         return request.query("kind")
-                .filter(kinds::contains)
+                .filter(kind -> kinds.contains(kind) || own.isRolledBack())
                 .orElseThrow(
                         () ->
                                 Refusal.badRequest(

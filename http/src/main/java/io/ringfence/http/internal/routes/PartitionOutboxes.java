@@ -82,7 +82,11 @@ record PartitionOutboxes(HttpSettings settings, EachPartition each)
         // The outboxes of messages exist only while they contain any.
         boolean mayBeMistyped =
                 change.outbox()
-                        .filter(name -> !name.equals(Envelope.PARKED) && !name.matches("to\\.\\d+"))
+                        .filter(
+                                name ->
+                                        !name.equals(Envelope.PARKED)
+                                                && !name.equals(Envelope.HELD))
+                        .filter(name -> !name.matches("to\\.\\d+"))
                         .isPresent();
         if (mayBeMistyped && results.stream().allMatch(PartitionOutboxes::lacksTheOutbox)) {
             return Problem.badRequest(

@@ -4,6 +4,7 @@ import io.ringfence.EffectsStatus;
 import io.ringfence.ReplicaRole;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.effects.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ final class DeliveryHealth {
     }
 
     static Optional<String> cause(OutboxStatus outbox) {
+        if (outbox.name().equals(Envelope.HELD)) return outbox.problem();
         if (outbox.stopped().isPresent()) return outbox.stopped().map(DeliveryHealth::stop);
         Optional<OutboxStatus.Call> slow = outbox.call().filter(OutboxStatus.Call::slow);
         if (slow.isPresent()) {

@@ -63,6 +63,7 @@ record GroupHealth(State state, String summary, List<String> missing) {
             return of(members.get(), sound(replicas), serving)
                     .degradedBy("Quarantined", quarantined(replicas))
                     .degradedBy("Halted", halted(replicas))
+                    .degradedBy("Rolled back", RollbackHealth.of(replicas).stream().toList())
                     .degradedBy("Snapshots fail", failingSnapshots(replicas))
                     .degradedBy("Outboxes are blocked", DeliveryHealth.blockedOutboxes(replicas))
                     .degradedBy("Tasks have not returned", DeliveryHealth.overdueTasks(replicas))

@@ -22,6 +22,9 @@ final class PartitionsHealth {
 
     private final Map<Problem, Set<String>> places = new LinkedHashMap<>();
 
+    /** The details of the first partition with held messages. The others mostly have its reason. */
+    private String firstHeld = "";
+
     PartitionsHealth(List<PartitionStatus> partitions, List<ReplicaStatus> table) {
         for (PartitionStatus each : partitions) {
             if (each.leader().isEmpty()) {
@@ -56,7 +59,15 @@ final class PartitionsHealth {
     private void check(OutboxStatus outbox, String place) {
         String name = outbox.name();
         boolean messages = Envelope.isToPartition(name);
-        if (outbox.stopped().isPresent() && messages) {
+        if (name.equals(Envelope.HELD)) {
+            if (firstHeld.isEmpty()) {
+                firstHeld = ". In " + place + ", " + outbox.problem().orElse("");
+            }
+            add(
+                    "Messages are held",
+                    place + " (" + outbox.events() + ")",
+                    "see ringfence outbox list" + firstHeld);
+        } else if (outbox.stopped().isPresent() && messages) {
             add("Sent messages have a gap", place, "accept it with ringfence outbox accept --all");
         } else if (outbox.stopped().isPresent()) {
             add(

@@ -121,6 +121,7 @@ public record PartitionsJson(String group, PartitionsView view) {
                         "messages",
                         JsonObject.with("waiting", backlog.messages())
                                 .and("ageMillis", backlog.ageMillis())
+                                .and("held", backlog.held())
                                 .and("parked", backlog.parked())
                                 .and("waitsFor", backlog.waitsFor()));
     }

@@ -100,6 +100,8 @@ public record PartitionsStatus(
                     "Commands that add data are rejected where a node is full (%s): %s"
                             .formatted(String.join("; ", full), "delete data, or raise -Xmx"));
         }
+        RollbackHealth.of(Stream.concat(table.stream(), replicas()).toList())
+                .ifPresent(text -> problems.add("Rolled back: " + text));
         problems.addAll(new PartitionsHealth(partitions, table).problems());
         if (!(serving instanceof ServingState.Serving)) {
             problems.add("Moves, backups and membership changes wait: " + remedyOfTable());

@@ -25,7 +25,9 @@ public final class ReleaseJson {
 
     /** The release that is active in a replica's log. */
     public static JsonObject active(VersionStatus versions) {
-        return new Release(versions.version(), versions.shape(), versions.format()).json();
+        return new Release(versions.version(), versions.shape(), versions.format())
+                .json()
+                .and("rolledBack", versions.rolledBack());
     }
 
     /** The arguments are those of {@link GroupRules#of(List, List)}. */
@@ -89,7 +91,10 @@ public final class ReleaseJson {
                 .and("format", versions.format())
                 .and("knownShape", id(versions.knownShape()))
                 .and("shape", id(versions.shape()))
-                .and("manual", versions.manual());
+                .and("manual", versions.manual())
+                .and("rolledBack", versions.rolledBack())
+                .and("laterNames", versions.laterNames())
+                .and("refusedEntities", versions.refusedEntities());
     }
 
     private static String id(String shape) {

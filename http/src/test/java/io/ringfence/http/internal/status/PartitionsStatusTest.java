@@ -105,6 +105,17 @@ class PartitionsStatusTest {
     }
 
     @Test
+    void heldMessagesAreOneProblemThatDegradesTheGroupAtOnce() {
+        ReplicaStatus holding = with(failing("messages.held", 0, Optional.empty()));
+
+        assertThat(problems(partition(0, LEADER), partition(1, holding), partition(2, holding)))
+                .containsExactly(
+                        "Messages are held in g-1 (1), g-2 (1): see ringfence outbox list."
+                                + " In g-1, refused");
+        assertThat(healthWithout("r4", holding)).containsEntry("state", "degraded");
+    }
+
+    @Test
     void aNodeThatIsDownIsTheFirstProblem() {
         JsonObject health = healthWithout("r3", with(failing("mails", 10_000, Optional.empty())));
 

@@ -52,6 +52,35 @@ class ReleaseJsonTest {
         assertThat(rules.path("releases").findValues("nodes")).hasToString("[[\"r2\"], [\"r1\"]]");
     }
 
+    private static ReplicaStatus whileBIsActive(String node, String shape) {
+        return Replicas.running(
+                node,
+                new VersionStatus(
+                        1,
+                        1,
+                        1,
+                        Optional.empty(),
+                        5,
+                        5,
+                        shape,
+                        "b",
+                        true,
+                        shape.equals("a"),
+                        List.of(),
+                        List.of()));
+    }
+
+    @Test
+    void aRollbackIsNeverThePendingRelease() {
+        List<ReplicaStatus> back = List.of(whileBIsActive("r1", "a"), whileBIsActive("r2", "b"));
+        List<ReplicaStatus> fixing = List.of(whileBIsActive("r1", "a"), whileBIsActive("r2", "c"));
+
+        assertThat(rules(back, back).path("pending").asBoolean()).isFalse();
+        assertThat(rules(fixing, fixing).path("summary").asText())
+                .startsWith("shape b is active; shape c is waiting for r1,");
+        assertThat(RollbackHealth.of(fixing).orElseThrow()).contains("runs on r1. Roll forward");
+    }
+
     @Test
     void aNodeThatIsDownIsWaitedForAndRunsNoRelease() {
         List<ReplicaStatus> nodes = List.of(inFormat3("r1", 1, 1, 4, ""), Replicas.unknown("r2"));

@@ -1,0 +1,162 @@
+package io.ringfence.entity.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.MigrationStep;
+import io.ringfence.api.internal.codec.AwaitsUpgrade;
+import io.ringfence.api.internal.codec.JsonCommands;
+import io.ringfence.api.internal.codec.JsonEvents;
+import io.ringfence.api.internal.codec.JsonType;
+import io.ringfence.api.internal.codec.KindTypes;
+import io.ringfence.api.internal.codec.MissingFields;
+import io.ringfence.api.internal.codec.ReleaseTypes;
+import io.ringfence.api.internal.values.Difference;
+import io.ringfence.protocol.TypeShape;
+import io.ringfence.protocol.types.TypeGraph;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Reads and writes each revision of one kind's state, and converts between them. Thread-safe. */
+public final class Revisions<S> {
+    /** A client reads a state as it reads a reply, so it ignores the fields of later releases. */
+    private record Codecs(JsonEvents<Object> stored, JsonCommands<?, Object> sent) {}
+
+    private final String kind;
+    private final List<MigrationStep> steps;
+    private final List<Codecs> codecs = new ArrayList<>();
+    private final Supplier<MissingFields> group;
+
+    @SuppressWarnings("unchecked") // each codec gets only the values of its own revision
+    Revisions(
+            String kind,
+            KindTypes<S, ?, ?, ?> types,
+            List<MigrationStep> steps,
+            Supplier<MissingFields> group) {
+        this.kind = kind;
+        this.steps = steps;
+        this.group = group;
+        for (JsonType<?> each : types.revisionsOf(ReleaseTypes.STATE)) {
+            JsonType<Object> type = (JsonType<Object>) each;
+            codecs.add(
+                    new Codecs(
+                            new JsonEvents<>(type),
+                            new JsonCommands<>(types.command(), type, true)));
+        }
+    }
+
+    /** The revision of the kind's own class. */
+    public int last() {
+        return codecs.size();
+    }
+
+    /**
+     * The last revision that this release and each of those shapes have, and at least the first.
+     */
+    public int lastOf(List<TypeShape> readers) {
+        int revision = last();
+        for (TypeShape each : readers) {
+            while (revision > 1 && !has(each, revision)) revision--;
+        }
+        return revision;
+    }
+
+    private boolean has(TypeShape shape, int revision) {
+        TypeGraph.Type states = TypeGraph.parse(shape.text()).types().get(ReleaseTypes.STATE);
+        return states != null && states.members().containsKey(TypeGraph.revision(kind, revision));
+    }
+
+    private Codecs codecs(int revision) {
+        if (revision <= last()) return codecs.get(revision - 1);
+        throw AwaitsUpgrade.ofUnknown("revision " + revision + " of the state of " + kind, null);
+    }
+
+    /** Decodes the stored state of an entity as the class of its revision. */
+    public Object decode(String id, RevisedJson state) {
+        try {
+            JsonType<Object> type = codecs(state.revision()).stored().event();
+            return group.get().later().read(ReleaseTypes.STATE, type, state.json());
+        } catch (AwaitsUpgrade e) {
+            throw e.in(id);
+        } catch (IllegalArgumentException e) {
+            throw EventSourcedMachine.failure(
+                    "this release cannot read the state of the entity " + id, e);
+        }
+    }
+
+    /** The JSON of a stored state including the fields that are left out. */
+    public byte[] withAllFields(String id, RevisedJson state) {
+        return new JsonEvents<>(codecs(state.revision()).stored().event().whole())
+                .encode(decode(id, state));
+    }
+
+    S read(String id, RevisedJson state) {
+        return migrated(id, state.revision(), decode(id, state));
+    }
+
+    S copy(String id, S state) {
+        return read(id, new RevisedJson(last(), codecs(last()).stored().encode(state)));
+    }
+
+    /** Keeps the revision, so that the clients of earlier releases read all that they can. */
+    byte[] forClient(String id, byte[] stored) {
+        RevisedJson state = RevisedJson.of(stored);
+        if (group.get().later().isEmpty()
+                && !codecs(state.revision()).stored().event().needsGroup()) return stored;
+        Object value = decode(id, state);
+        return new RevisedJson(state.revision(), codecs(state.revision()).sent().encodeReply(value))
+                .stored();
+    }
+
+    S received(String id, RevisedJson state) {
+        try {
+            return migrated(
+                    id,
+                    state.revision(),
+                    codecs(state.revision()).sent().decodeReply(state.json()));
+        } catch (AwaitsUpgrade e) {
+            throw e.in(id);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the last revision has the kind's class
+    private S migrated(String id, int revision, Object stored) {
+        Object state = stored;
+        for (int next = revision + 1; next <= last(); next++) {
+            try {
+                state =
+                        requireNonNull(
+                                steps.get(next - 1).forward().apply(state), "it returned null");
+            } catch (Throwable e) {
+                throw EventSourcedMachine.failure(
+                        "the migration of the entity " + id + " to revision " + next + " failed",
+                        e);
+            }
+        }
+        return (S) state;
+    }
+
+    /** Throws {@link AwaitsUpgrade} unless the state is read back from that revision. */
+    public byte[] write(String id, S state, int revision) {
+        byte[] json = Kind.written("state", codecs(last()).stored(), state).json();
+        if (revision == last()) return new RevisedJson(revision, json).stored();
+        try {
+            Object former = state;
+            for (int from = last(); from > revision; from--) {
+                former =
+                        requireNonNull(
+                                steps.get(from - 1).back().apply(former), "it returned null");
+            }
+            Kind.Written<Object> written = Kind.written("state", codecs(revision).stored(), former);
+            Difference.require(state, migrated(id, revision, written.read()));
+            return new RevisedJson(revision, written.json()).stored();
+        } catch (Throwable e) {
+            throw AwaitsUpgrade.ofOthers(
+                    "the new state of the entity %s cannot be converted back to revision %d (%s)"
+                            .formatted(id, revision, FailureText.part(e)),
+                    e);
+        }
+    }
+}

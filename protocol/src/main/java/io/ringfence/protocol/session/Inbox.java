@@ -1,0 +1,158 @@
+package io.ringfence.protocol.session;
+
+import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Acknowledgement;
+import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.effects.OutboxQueue;
+import io.ringfence.protocol.effects.Sent;
+import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.log.SpeculativeState.Prepared;
+import io.ringfence.protocol.session.DecidingState.Acknowledged;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Decides, holds or parks the messages that a partition receives, and the commands of handlers (ADR
+ * 0069).
+ *
+ * @param version the active state machine version
+ */
+record Inbox<S>(DecidingState<S> ahead, int version) {
+    /**
+     * A decision, and the metadata of its entry, which names the key of a command that it holds.
+     */
+    record Handled<S>(EncodedDecision<S> decision, Metadata metadata) {}
+
+    /**
+     * Takes a message only if it follows the last one from its sender. Any other message also gets
+     * an entry, because its receipt is true only once the earlier entries are committed.
+     */
+    Prepared receive(Entry message, Envelope envelope) {
+        String inbox = Envelope.inboxFrom(envelope.from());
+        EventId last = ahead.effects().written(inbox);
+        if (!last.equals(envelope.previous())) {
+            Content none =
+                    new Content.Decided(
+                            List.of(), Envelope.receipt(last), Optional.empty(), Optional.empty());
+            return new Prepared(Entry.of(message.id(), message.stampMillis(), none), ahead);
+        }
+        Acknowledgement position = new Acknowledgement(inbox, envelope.id(), true);
+        Entry command = with(message, Envelope.opened(message.metadata()));
+        if (envelope.version() == Envelope.NO_COMMAND) {
+            return taken(command, ahead.withoutEvents(EntryEffects.NONE), position);
+        }
+        Handled<S> result = decideOrHold(command, () -> holding(payloadOf(command)));
+        return taken(with(command, result.metadata()), result.decision(), position);
+    }
+
+    /**
+     * A handler's command with the key of another partition becomes a message. So does one that has
+     * to be held, or it would hold up its outbox. No sender has checked that all nodes read it.
+     */
+    Handled<S> ofHandler(Entry command) {
+        Supplier<Payload> message =
+                () -> ahead.machine().addressed(payloadOf(command), ahead.format());
+        Optional<Integer> to = ahead.machine().otherPartition(payloadOf(command), ahead.format());
+        if (to.isEmpty()) {
+            return decideOrHold(command, () -> ahead.readable(holding(message.get())));
+        }
+        EncodedDecision<S> sending = ahead.withoutEvents(storing(Sent.to(to.get(), message.get())));
+        return new Handled<>(ahead.readable(sending), command.metadata());
+    }
+
+    private Handled<S> decideOrHold(Entry command, Supplier<EncodedDecision<S>> holding) {
+        Optional<String> key =
+                held().size() > 0
+                        ? keyOf(command).filter(held().heldKeys()::contains)
+                        : Optional.empty();
+        if (key.isEmpty()) {
+            EncodedDecision<S> decision = decide(command);
+            if (decision.awaitsUpgrade()) key = keyOf(command);
+            if (key.isEmpty()) return new Handled<>(decision, command.metadata());
+        }
+        Optional<String> full = ahead.machine().limits().holdingRefusal(held());
+        return new Handled<>(
+                full.map(why -> EncodedDecision.awaitingUpgrade(why, ahead.state()))
+                        .orElseGet(holding),
+                Envelope.holding(key.get(), command.metadata()));
+    }
+
+    /** Decides on a held message, which stays held as long as it awaits an upgrade. */
+    Acknowledged retry(Entry command, Acknowledgement removal) {
+        EncodedDecision<S> made = decisionOn(command);
+        Prepared entry = taken(command, made.awaitsUpgrade() ? made : withoutReply(made), removal);
+        return entry.rejection()
+                .<Acknowledged>map(Acknowledged.Rejected::new)
+                .orElseGet(() -> new Acknowledged.Accepted(entry));
+    }
+
+    /**
+     * Decides on a message or on a handler's command. Their senders have activated their types, so
+     * one that cannot be decoded and has no key is wrong, and not early.
+     */
+    EncodedDecision<S> decide(Entry command) {
+        EncodedDecision<S> made = decisionOn(command);
+        return made.awaitsUpgrade() && keyOf(command).isPresent() ? made : withoutReply(made);
+    }
+
+    private EncodedDecision<S> decisionOn(Entry command) {
+        return ahead.machine().decide(ahead.state(), command, version, ahead.format());
+    }
+
+    /** The reply is dropped, so no node has to be able to read it. */
+    private EncodedDecision<S> withoutReply(EncodedDecision<S> made) {
+        return ahead.readable(made.withOutcome(Payload.EMPTY, made.refusal()));
+    }
+
+    /** Empty in earlier data formats, whose leaders would let messages pass the held ones. */
+    private Optional<String> keyOf(Entry command) {
+        if (!Feature.HELD_MESSAGES.isActive(ahead.format())) return Optional.empty();
+        return ahead.machine().keyOf(payloadOf(command), ahead.format()).map(Envelope::heldKey);
+    }
+
+    private EncodedDecision<S> holding(Payload message) {
+        return ahead.withoutEvents(storing(Sent.held(message)));
+    }
+
+    /** The entry that acknowledges the message, unless the decision awaits an upgrade. */
+    private Prepared taken(Entry command, EncodedDecision<S> decision, Acknowledgement done) {
+        if (decision.awaitsUpgrade()) {
+            return new Prepared(command, ahead, DecidingState.rejection(decision));
+        }
+        EntryEffects result =
+                decision.refusal()
+                        .map(why -> storing(Sent.parked(payloadOf(command), why)))
+                        .orElse(decision.effects())
+                        .acknowledging(done);
+        Payload receipt = done.written() ? Envelope.receipt(done.upTo()) : Payload.EMPTY;
+        EncodedDecision<S> accepted = decision.withOutcome(receipt, Optional.empty());
+        Content.Decided content =
+                ahead.content(accepted, Optional.empty(), result, command.metadata());
+        return ahead.appended(
+                command.id(), command.stampMillis(), content, decision, ahead.sessions());
+    }
+
+    private OutboxQueue held() {
+        return ahead.effects().outbox(Envelope.HELD);
+    }
+
+    private static EntryEffects storing(Sent message) {
+        return EntryEffects.NONE.sending(List.of(message));
+    }
+
+    private static Payload payloadOf(Entry command) {
+        return ((Content.Command) command.content()).payload();
+    }
+
+    private static Entry with(Entry command, Metadata metadata) {
+        Content content = new Content.Command(payloadOf(command), Optional.empty(), metadata);
+        return Entry.of(command.id(), command.stampMillis(), content);
+    }
+}

@@ -1,0 +1,149 @@
+package io.ringfence.testkit;
+
+import static io.ringfence.testkit.TableKind.NEW;
+import static io.ringfence.testkit.TableKind.PLAIN;
+import static io.ringfence.testkit.TableNode.WITHIN;
+import static io.ringfence.testkit.TableNode.assertWaits;
+import static io.ringfence.testkit.TableNode.await;
+import static io.ringfence.testkit.TableNode.done;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.Group;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.RingfenceClient;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.EntityClient;
+import io.ringfence.outbox.EntityOutbox;
+import io.ringfence.testkit.EntityChangeTable.Row;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * Takes a running group through rows of the {@link EntityChangeTable}. With manual activation, one
+ * node writes as a canary does. The clients are those of services without a replica.
+ */
+public final class EntityChangeGroup implements AutoCloseable {
+    private static final String GROUP = "table";
+
+    private final List<Row> rows;
+    private final Path directory;
+    private final String address = "127.0.0.1:" + TestPorts.free();
+    private final Set<Object> delivered = ConcurrentHashMap.newKeySet();
+    private Group<?, Object, ?> group;
+    private ReplicaHost<?, ?> host;
+
+    public EntityChangeGroup(List<Row> rows, Path directory) {
+        this.rows = rows;
+        this.directory = directory;
+    }
+
+    public void run() throws InterruptedException {
+        start(Row::before, "automatic", false);
+        rows.forEach(row -> write(row.before(), "idle", PLAIN));
+        start(Row::after, "manual", false);
+        rows.forEach(this::writesGoOnBeforeTheActivation);
+        done(host.partitioned(group).activate(WITHIN));
+        rows.forEach(row -> write(row.after(), "new", NEW));
+
+        start(Row::before, "automatic", false);
+        rows.forEach(this::aRollbackRefusesOnlyWhatIsNew);
+
+        start(Row::after, "automatic", true);
+        rows.forEach(this::rollingForwardHeals);
+    }
+
+    private void writesGoOnBeforeTheActivation(Row row) {
+        assertState(row.after(), "idle", PLAIN);
+        write(row.after(), "canary", PLAIN);
+        write(row.before(), "earlier client", PLAIN);
+        assertWaits(once(row.after().command("new", NEW)), row.name(), "ringfence activate");
+    }
+
+    private void aRollbackRefusesOnlyWhatIsNew(Row row) {
+        assertState(row.before(), "canary", PLAIN);
+        write(row.before(), "idle", PLAIN);
+        write(row.after(), "later client", PLAIN);
+        if (row.inState()) {
+            assertWaits(once(row.before().command("new", PLAIN)), row.name(), row + "/new");
+            assertWaits(client(row.before()).state("new", WITHIN), row.name());
+        } else {
+            assertState(row.before(), "new", NEW);
+        }
+    }
+
+    private void rollingForwardHeals(Row row) {
+        assertState(row.after(), "new", NEW);
+        for (String key : List.of("idle", "canary", "earlier client", "later client")) {
+            assertState(row.after(), key, PLAIN);
+            await(() -> assertThat(delivered).contains(row.after().command(key, PLAIN)));
+        }
+        assertThat(delivered).contains(row.after().command("new", NEW));
+    }
+
+    /** Without a session, so that the rejection is not retried. */
+    private CompletionStage<? extends Outcome<?>> once(Object command) {
+        return host.partitioned(group)
+                .current()
+                .orElseThrow()
+                .replica(0)
+                .orElseThrow()
+                .submit(command, WITHIN);
+    }
+
+    private <S, C extends TableKind.Select> EntityClient<S, C, Void> client(TableKind<S, C> kind) {
+        return RingfenceClient.get(host.system()).entities(GROUP, kind);
+    }
+
+    /** The resulting state arrives as a change, like those of a watch. */
+    private <S, C extends TableKind.Select> void write(
+            TableKind<S, C> kind, String key, int state) {
+        assertThat(done(client(kind).submitAndAwait(kind.command(key, state), WITHIN, any -> true)))
+                .isEqualTo(kind.state(state));
+    }
+
+    private void assertState(TableKind<?, ?> kind, String key, int state) {
+        assertThat(done(client(kind).state(key, WITHIN)))
+                .as("%s/%s", kind.name(), key)
+                .isEqualTo(kind.state(state));
+    }
+
+    @SuppressWarnings("unchecked") // a group of entities takes the commands of all its kinds
+    private void start(Function<Row, TableKind<?, ?>> release, String activation, boolean delivers)
+            throws InterruptedException {
+        close();
+        Entity<?, ?, ?, ?>[] kinds = rows.stream().map(release).toArray(Entity<?, ?, ?, ?>[]::new);
+        group = (Group<?, Object, ?>) Group.of(GROUP, kinds).withVoters("r1");
+        var setup =
+                ReplicaSetup.of(group, directory)
+                        .withOverrides(
+                                ConfigFactory.parseString("ringfence.activation = " + activation)
+                                        .withFallback(TestSettings.QUICK_CLUSTER)
+                                        .withFallback(TestSettings.REPLICA))
+                        .withNode("r1", address)
+                        .withSeeds(address);
+        var outbox =
+                EntityOutbox.each(
+                        TableKind.OUTBOX,
+                        TableKind.Select.class,
+                        (key, next) -> {
+                            delivered.add(next.event());
+                            return Optional.empty();
+                        });
+        host = (delivers ? setup.withOutbox(group, outbox) : setup).start();
+    }
+
+    @Override
+    public void close() {
+        if (host != null) host.close();
+    }
+}
