@@ -30,10 +30,6 @@ public record OutboxEvent(
         this(id, stampMillis, event, origin, metadata, id, stampMillis);
     }
 
-    public OutboxEvent(EventId id, long stampMillis, Payload event, long origin) {
-        this(id, stampMillis, event, origin, Metadata.NONE);
-    }
-
     /** The same event at another place in its outbox. */
     OutboxEvent at(EventId place, long millis) {
         return new OutboxEvent(place, millis, event, origin, metadata, firstId, firstStampMillis);

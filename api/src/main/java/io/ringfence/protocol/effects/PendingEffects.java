@@ -193,13 +193,6 @@ public final class PendingEffects {
         return sum;
     }
 
-    /** The sum of {@link OutboxQueue#sizeBytes}. */
-    public long outboxBytes() {
-        long sum = 0;
-        for (OutboxQueue each : outboxes.values()) sum += each.sizeBytes();
-        return sum;
-    }
-
     public Optional<ScheduledTimer> nextTimer() {
         return byTime.isEmpty() ? Optional.empty() : Optional.of(byTime.first());
     }

@@ -29,10 +29,6 @@ public final class LogBudget {
     private long targetBytes;
     private long limitBytes;
 
-    public LogBudget(MemoryBudget budget) {
-        this(budget, false);
-    }
-
     /** With {@code stateInFile}, the loan also has to hold the changes since the last snapshot. */
     public LogBudget(MemoryBudget budget, boolean stateInFile) {
         this.stateInFile = stateInFile;

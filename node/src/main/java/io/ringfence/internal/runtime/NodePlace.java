@@ -15,10 +15,6 @@ import java.util.List;
  */
 public record NodePlace(
         List<String> groups, Roster roster, ReplicaId replica, String own, List<HostPort> seeds) {
-    /** For a node with one group. */
-    public NodePlace(Roster roster, ReplicaId replica, String own, List<HostPort> seeds) {
-        this(List.of(roster.group()), roster, replica, own, seeds);
-    }
 
     boolean isSeed() {
         return seeds.stream().anyMatch(seed -> seed.toString().equals(own));

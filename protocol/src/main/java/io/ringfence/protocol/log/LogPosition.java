@@ -7,6 +7,7 @@ import io.ringfence.protocol.Readmission;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.format.Feature;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,10 @@ import java.util.Optional;
  * @param stepsMillis the sum of all steps of the replicated clock up to that entry
  * @param shape the active one
  */
+@RecordBuilder
+@RecordBuilder.Options(
+        builderClassModifiers = {},
+        enableWither = false)
 public record LogPosition(
         EntryId id,
         long stampMillis,
@@ -109,47 +114,16 @@ public record LogPosition(
     public LogPosition movedTo(EntryId later) {
         List<Gap> all = new ArrayList<>(gaps);
         all.add(new Gap(index(), later.index()));
-        return new LogPosition(
-                later,
-                stampMillis,
-                totalBytes,
-                readmissions,
-                members,
-                version,
-                all,
-                format,
-                stepsMillis,
-                shape);
+        return LogPositionBuilder.builder(this).id(later).gaps(all).build();
     }
 
     LogPosition with(TypeShape other) {
-        return new LogPosition(
-                id,
-                stampMillis,
-                totalBytes,
-                readmissions,
-                members,
-                version,
-                gaps,
-                format,
-                stepsMillis,
-                other);
+        return LogPositionBuilder.builder(this).shape(other).build();
     }
 
     /** Equality that ignores gaps, which an earlier build may not have recorded. */
     public boolean agreesWith(LogPosition other) {
-        return new LogPosition(
-                        id,
-                        stampMillis,
-                        totalBytes,
-                        readmissions,
-                        members,
-                        version,
-                        other.gaps,
-                        format,
-                        stepsMillis,
-                        shape)
-                .equals(other);
+        return LogPositionBuilder.builder(this).gaps(other.gaps).build().equals(other);
     }
 
     /** The steady time of the last entry: see {@link SteadyTime}. */

@@ -22,10 +22,6 @@ public record ClockReading(long wallMillis, OptionalLong lastEntryAgeMillis, lon
         }
     }
 
-    public ClockReading(long wallMillis, OptionalLong lastEntryAgeMillis) {
-        this(wallMillis, lastEntryAgeMillis, 0);
-    }
-
     /** A wall clock that is out of range counts as the nearest valid time. */
     public static ClockReading of(
             long wallMillis, OptionalLong lastEntryAgeMillis, long nowMillis) {

@@ -142,18 +142,6 @@ public sealed interface Message
             entries = List.copyOf(entries);
         }
 
-        public Append(
-                Term term,
-                LeaderId leader,
-                StreamId stream,
-                EntryId previous,
-                List<Entry> entries,
-                Index commitIndex,
-                Round round,
-                boolean quiet) {
-            this(term, leader, stream, previous, entries, commitIndex, round, quiet, 0);
-        }
-
         @Override
         public Boundary boundary() {
             return Boundary.APPLY;
@@ -180,10 +168,6 @@ public sealed interface Message
             ReplicaId source,
             boolean confirmed)
             implements FromLeader {
-        public InstallSnapshot(
-                Term term, LeaderId leader, StreamId stream, Snapshot snapshot, ReplicaId source) {
-            this(term, leader, stream, snapshot, source, false);
-        }
 
         @Override
         public Boundary boundary() {
@@ -199,9 +183,6 @@ public sealed interface Message
     record Quarantine(
             Term term, LeaderId leader, StreamId stream, String reason, Optional<Incarnation> of)
             implements FromLeader {
-        public Quarantine(Term term, LeaderId leader, StreamId stream, String reason) {
-            this(term, leader, stream, reason, Optional.empty());
-        }
 
         @Override
         public Boundary boundary() {

@@ -120,12 +120,7 @@ public sealed interface Response extends Message {
             int format,
             TypeShape shape,
             boolean manual)
-            implements Response {
-        public FoundAccepted(
-                Standing from, Term term, LeaderId leader, GroupId group, int version, int format) {
-            this(from, term, leader, group, version, format, TypeShape.NONE, false);
-        }
-    }
+            implements Response {}
 
     /** The requested entries, which follow {@code after}. */
     record LogFetched(Standing from, Term term, LeaderId leader, EntryId after, List<Entry> entries)

@@ -30,10 +30,6 @@ public record Room(Placement table, Map<String, Heap> heaps) {
      */
     public record Heap(
             long liveBytes, long freeBytes, long unmeasuredBytes, Map<Integer, Replica> replicas) {
-        /** A heap that was just measured. */
-        public Heap(long liveBytes, long freeBytes, Map<Integer, Replica> replicas) {
-            this(liveBytes, freeBytes, 0, replicas);
-        }
 
         long bytes(int partition) {
             return replicas.containsKey(partition) ? replicas.get(partition).bytes() : 0;

@@ -35,12 +35,7 @@ public sealed interface ClientWire {
      */
     record Connected(
             ActorRef<ToNode> gateway, boolean acceptsBatches, boolean leads, List<Claim> claims)
-            implements ToService {
-        /** Without claims. */
-        public Connected(ActorRef<ToNode> gateway, boolean acceptsBatches, boolean leads) {
-            this(gateway, acceptsBatches, leads, List.of());
-        }
-    }
+            implements ToService {}
 
     /** Which of the groups of that name a node belongs to. */
     record Claim(String group, GroupIdentity identity) {}
