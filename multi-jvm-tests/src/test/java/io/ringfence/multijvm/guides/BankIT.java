@@ -1,9 +1,10 @@
 package io.ringfence.multijvm.guides;
 
 import static io.ringfence.multijvm.guides.BankProcesses.WITHIN;
+import static io.ringfence.multijvm.guides.BankProcesses.await;
+import static io.ringfence.multijvm.guides.BankProcesses.sum;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringfence.multijvm.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -81,7 +81,7 @@ class BankIT {
     }
 
     @Test
-    void theBankGoesFromOnePartitionToSixAndBackToTwo() throws IOException {
+    void theBankGoesFromOnePartitionToSixAndToTwoAndThroughFourReleases() throws IOException {
         bank = new BankProcesses(root);
         bank.startDemo(3, 1);
         var held = hold(orders(17, 24, 60_000));
@@ -97,7 +97,28 @@ class BankIT {
         // A deadline that fired twice would refund twice.
         expiring.forEach(this::assertRefunded);
         assertTotalAfter(40);
-        await(() -> bank.get("/report"), "{\"bookings\":180,\"cents\":10000000}");
+        awaitReportAfter(40);
+
+        int transfers = 40 + new BankRollouts(bank, clients).run();
+        assertTotalAfter(transfers);
+        awaitReportAfter(transfers);
+        restoreUnderTheLastRelease(root.resolve("frozen2"));
+    }
+
+    /** The backup has six partitions of the first release, and transfers that wait. */
+    private void restoreUnderTheLastRelease(Path backup) throws IOException {
+        bank.restore(backup, 1, 3);
+
+        assertThat(bank.getAsOperator(1, "/v1/partitions")).contains("\"count\":3");
+        assertThat(balance(49)).isEqualTo(sum(1, 100_000, 0, 0));
+        orders(17, 24, 60_000).forEach(this::approve);
+        orders(17, 24, 60_000).forEach(this::assertPaidOnce);
+        await(() -> bank.get("/total"), "{\"accounts\":100,\"cents\":10000000,");
+    }
+
+    private void awaitReportAfter(int transfers) {
+        String report = "{\"bookings\":%d,\"cents\":10000000}".formatted(100 + 2 * transfers);
+        await(() -> bank.get("/report"), report);
     }
 
     /** Returns transfers whose deadlines come before, during and after the change. */
@@ -111,8 +132,9 @@ class BankIT {
         var running = start(small);
         Path backup = root.resolve("frozen" + partitions);
         bank.operate("backup", "--freeze", backup.toString());
+        bank.stopDemo();
         bank.restore(backup, nodes, partitions);
-        assertThat(bank.getAsOperator("/v1/partitions")).contains("\"count\":" + partitions);
+        assertThat(bank.getAsOperator(1, "/v1/partitions")).contains("\"count\":" + partitions);
         assertResults(running, DONE);
         return expiring;
     }
@@ -187,7 +209,9 @@ class BankIT {
     }
 
     private String timers(Order order) {
-        return bank.getAsOperator("/v1/inspect/timers?search=transfer/t" + order.n());
+        String response = bank.getAsOperator(1, "/v1/inspect/timers?search=transfer/t" + order.n());
+        assertThat(response).startsWith("200");
+        return response;
     }
 
     private String transfer(int node, Order order) {
@@ -220,19 +244,6 @@ class BankIT {
 
     private static void assertResults(List<CompletableFuture<String>> results, String expected) {
         for (var result : results) assertThat(result).succeedsWithin(WITHIN).isEqualTo(expected);
-    }
-
-    private static void await(Supplier<String> response, String part) {
-        Await.until(
-                "the response contains " + part,
-                WITHIN,
-                () -> response.get().contains(part),
-                response);
-    }
-
-    private static String sum(int accounts, long cents, int debits, int credits) {
-        return "200 {\"accounts\":%d,\"cents\":%d,\"sent\":%d,\"received\":%d}"
-                .formatted(accounts, cents, debits, credits);
     }
 
     private String logs() throws IOException {

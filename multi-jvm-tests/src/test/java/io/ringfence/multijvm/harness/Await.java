@@ -38,7 +38,7 @@ public final class Await {
      * Polls with backoff, for a condition that stays true. Starting JVMs need the CPU time that
      * responding would take.
      */
-    static void untilLasting(
+    public static void untilLasting(
             String what, Duration atMost, BooleanSupplier condition, Supplier<String> situation) {
         if (!holds(atMost, condition, LONG_PAUSE)) throw inVain(what, atMost, situation);
     }

@@ -17,7 +17,11 @@ public record Login(String url, String user, String password) {
     private static final int PORT_LINE = 3;
 
     public static Login to(Node node) {
-        Path postgres = node.dataDirectory().resolve("postgres");
+        return to(node.dataDirectory());
+    }
+
+    public static Login to(Path dataDirectory) {
+        Path postgres = dataDirectory.resolve("postgres");
         try {
             String port = Files.readAllLines(postgres.resolve("postmaster.pid")).get(PORT_LINE);
             String password = Files.readString(postgres.resolve("ringfence.password")).strip();
