@@ -71,7 +71,7 @@ final class HeldMessages {
         return Courier.NEVER;
     }
 
-    /** A key that finds no room is probed again in its turn. */
+    /** A key that does not fit into this batch is left to a later probe. */
     private List<OutboxEvent> continued(OutboxQueue held) {
         List<OutboxEvent> messages = new ArrayList<>();
         long bytes = 0;
