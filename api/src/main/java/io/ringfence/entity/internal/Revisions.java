@@ -28,6 +28,7 @@ public final class Revisions<S> {
     private final List<MigrationStep> steps;
     private final List<Codecs> codecs = new ArrayList<>();
     private final Supplier<MissingFields> group;
+    private volatile JsonEvents<Object> whole;
 
     @SuppressWarnings("unchecked") // each codec gets only the values of its own revision
     Revisions(
@@ -90,6 +91,11 @@ public final class Revisions<S> {
     public byte[] withAllFields(String id, RevisedJson state) {
         return new JsonEvents<>(codecs(state.revision()).stored().event().whole())
                 .encode(decode(id, state));
+    }
+
+    byte[] withAllFields(S state) {
+        if (whole == null) whole = new JsonEvents<>(codecs(last()).stored().event().whole());
+        return whole.encode(state);
     }
 
     S read(String id, RevisedJson state) {

@@ -65,6 +65,11 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
     }
 
     @Override
+    public boolean isScanned() {
+        return true;
+    }
+
+    @Override
     public Optional<Path> directory() {
         return Optional.of(files.directory());
     }

@@ -94,7 +94,7 @@ public final class PublishedState {
         sessions = new AppliedSessions(at.index(), now, steadyMillis);
     }
 
-    /** Empty while the replica has no state, and unless the inspector is turned on. */
+    /** Empty while the replica has no state, and unless the inspector or a scan may read it. */
     public Optional<AppliedState> state() {
         return state;
     }

@@ -138,7 +138,8 @@ public final class Machine<S, C, R> {
     }
 
     private void publishState(EntryId at, S now) {
-        if (shared.groupSettings().inspector()) shared.published().state(at, now);
+        boolean isRead = shared.groupSettings().inspector() || shared.storage().isScanned();
+        if (isRead) shared.published().state(at, now);
     }
 
     /** A new instance with the snapshot's content, positioned after its entry. */

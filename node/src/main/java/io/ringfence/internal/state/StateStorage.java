@@ -46,6 +46,11 @@ public interface StateStorage {
         return true;
     }
 
+    /** Whether other threads read the applied state, also without the inspector. */
+    default boolean isScanned() {
+        return false;
+    }
+
     /** Present if the storage has files, which take as much space as a snapshot. */
     default Optional<Path> directory() {
         return Optional.empty();
