@@ -5,7 +5,9 @@ import akka.actor.typed.javadsl.ActorContext;
 import com.typesafe.config.Config;
 import io.ringfence.persistence.journal.Deletions;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.Checkpoint;
 import io.ringfence.protocol.replica.Checkpoints;
 import io.ringfence.protocol.replica.Event;
@@ -106,7 +108,8 @@ public final class Retention {
         // Earlier releases cannot read a checkpoint. An operator's snapshot replaces it.
         boolean requested =
                 event instanceof Event.SnapshotTaken e
-                        && before.log().isSnapshotMarker(e.snapshot().at());
+                        && (before.log().isSnapshotMarker(e.snapshot().at())
+                                || mayPurge(before, event));
         if (!requested && checkpoints.isCompletedBy(event)) return false;
         boolean replaces =
                 event instanceof Event.SnapshotInstalled
@@ -116,6 +119,17 @@ public final class Retention {
         Log log = replaces || compacts ? before.apply(event).log() : before.log();
         boolean shortened = replaces || requested || (compacts && isShort(log));
         return isDue(shortened, log.size(), log.sizeBytes(), number);
+    }
+
+    /**
+     * Whether the event gives the replica its first snapshot at or after a purge (ADR 0083). A
+     * snapshot from another replica does not say.
+     */
+    public static boolean mayPurge(ReplicaState before, Event event) {
+        if (!(event instanceof Event.SnapshotTaken e))
+            return event instanceof Event.SnapshotInstalled;
+        Index previous = before.snapshot().map(Snapshot::index).orElse(Index.ZERO);
+        return before.log().newestPurge(e.snapshot().index()).isAfter(previous);
     }
 
     private boolean isShort(Log log) {

@@ -94,6 +94,10 @@ final class DataFormatSamples {
                 new Event.EntriesAppended(
                         Samples.PREVIOUS, EntrySamples.stepEntries(), Samples.COMMIT));
         all.put(
+                "EntriesAppended-purge",
+                new Event.EntriesAppended(
+                        Samples.PREVIOUS, EntrySamples.purgeEntries(), Samples.COMMIT));
+        all.put(
                 "EntriesAppended-messages",
                 new Event.EntriesAppended(
                         Samples.PREVIOUS, EntrySamples.messageEntries(), Samples.COMMIT));

@@ -2,6 +2,7 @@ package io.ringfence.persistence;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EntryEffects;
@@ -106,6 +107,11 @@ final class EntrySamples {
     static List<Entry> stepEntries() {
         Content step = new Content.ClockStep(86_400_000);
         return List.of(Entry.of(EntryId.of(7, 42), 1_700_000_000_000L, step));
+    }
+
+    static List<Entry> purgeEntries() {
+        Content purge = new Content.SnapshotMarker(Index.of(40));
+        return List.of(Entry.of(EntryId.of(7, 42), 1_700_000_000_000L, purge));
     }
 
     static Content command(String text) {

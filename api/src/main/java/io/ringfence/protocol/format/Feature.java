@@ -32,7 +32,9 @@ public enum Feature {
     /** An entry cancels all timers of an entity without naming them (ADR 0074). */
     CANCELLED_OWNERS(5),
     /** A message that awaits an upgrade is held by its receiver, so other keys pass (ADR 0069). */
-    HELD_MESSAGES(5);
+    HELD_MESSAGES(5),
+    /** A snapshot marker can purge what is left of earlier entries (ADR 0083). */
+    PURGES(5);
 
     /** The newest data format that this build knows. */
     public static final int HIGHEST_FORMAT = values()[values().length - 1].format;

@@ -49,6 +49,7 @@ public final class PublishedState {
     private volatile Optional<SnapshotFailure> snapshotFailure = Optional.empty();
     private volatile List<String> clockWarnings = List.of();
     private volatile boolean allCanCloseSessions;
+    private volatile long purgedEvent;
     private volatile Runnable onHalt = () -> {};
     private final LaterCommands laterCommands;
     private final ReplicaIdentity identity = new ReplicaIdentity();
@@ -138,6 +139,15 @@ public final class PublishedState {
         snapshotFailure = Optional.of(failure);
     }
 
+    /** No journal row from this number on has an entry that the replica's snapshot has purged. */
+    public long purgedEvent() {
+        return purgedEvent;
+    }
+
+    public void purgedEvent(long number) {
+        purgedEvent = number;
+    }
+
     public ServingState serving() {
         return serving;
     }
@@ -159,6 +169,11 @@ public final class PublishedState {
     /** The size of the log of the leader on this node; 0 without one. */
     public long leaderLogBytes() {
         return leader.flatMap(LeaderState::replication).map(r -> r.log().sizeBytes()).orElse(0L);
+    }
+
+    /** The last entry that the leader on this node has compacted; empty without a leader. */
+    public Optional<EntryId> leaderLogBase() {
+        return leader.flatMap(LeaderState::replication).map(r -> r.log().base());
     }
 
     void leader(Optional<LeaderState> now) {

@@ -30,7 +30,9 @@ final class Proposals {
             return decoded;
         }
         if (operation instanceof Operation.Confirm) return new Local.Read(number);
-        if (operation instanceof Operation.Mark) return new Local.MarkSnapshot(number);
+        if (operation instanceof Operation.Mark m) {
+            return new Local.MarkSnapshot(number, m.purgesUpTo());
+        }
         if (operation instanceof Operation.Activate) return new Local.Activate(number);
         if (operation instanceof Operation.Members) return new Local.Read(number);
         if (operation instanceof Operation.ChangeMembers m) {

@@ -25,6 +25,7 @@ import io.ringfence.persistence.CorruptRecord;
 import io.ringfence.persistence.codec.EffectsCodec;
 import io.ringfence.persistence.codec.FormatVersion;
 import io.ringfence.persistence.codec.MessageCodec;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
@@ -193,7 +194,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
             case "W1:ChangeMembers" -> request(bytes, WireSerializer::readOrChangeMembers);
             case "W1:Acknowledge" -> request(bytes, WireSerializer::acknowledge);
             case "W1:OpenSession" -> order(bytes, new Operation.OpenSession());
-            case "W1:Mark" -> order(bytes, new Operation.Mark());
+            case "W1:Mark" -> mark(bytes);
             case "W1:Activate" -> order(bytes, new Operation.Activate());
             case "W1:Promote" -> order(bytes, new Operation.Promote());
             case "W1:StepDown" -> order(bytes, new Operation.StepDown());
@@ -269,7 +270,11 @@ public final class WireSerializer extends SerializerWithStringManifest {
         if (operation.isAboutMembers() || operation instanceof Operation.Acknowledge) {
             return withPayload(m);
         }
-        return WireProto.Order.newBuilder().setId(m.id()).setReplyTo(refs.text(m.replyTo()));
+        long purged = operation instanceof Operation.Mark mark ? mark.purgesUpTo().value() : 0;
+        return WireProto.Order.newBuilder()
+                .setId(m.id())
+                .setReplyTo(refs.text(m.replyTo()))
+                .setPurgesUpTo(purged);
     }
 
     private WireProto.Request.Builder withPayload(Request m) {
@@ -277,6 +282,11 @@ public final class WireSerializer extends SerializerWithStringManifest {
                 .setId(m.id())
                 .setPayload(ProtoValues.bytes(m.operation().payload()))
                 .setReplyTo(refs.text(m.replyTo()));
+    }
+
+    private Request mark(byte[] bytes) throws InvalidProtocolBufferException {
+        Index purged = Index.of(WireProto.Order.parseFrom(bytes).getPurgesUpTo());
+        return order(bytes, new Operation.Mark(purged));
     }
 
     private Request order(byte[] bytes, Operation operation) throws InvalidProtocolBufferException {

@@ -71,6 +71,9 @@ final class AppliedDigest {
             hash.update(Payload.utf8(text(changed.members())).buffer());
         } else if (entry.content() instanceof Content.Decided decided) {
             add(decided);
+        } else if (entry.content() instanceof Content.SnapshotMarker marker && marker.purges()) {
+            hash.update(
+                    ByteBuffer.allocate(Long.BYTES).putLong(marker.purgesUpTo().value()).flip());
         } else if (entry.content() instanceof Content.ClockStep step) {
             hash.update(ByteBuffer.allocate(Long.BYTES).putLong(step.millis()).flip());
         } else if (entry.content() instanceof Content.VersionRaised raised) {

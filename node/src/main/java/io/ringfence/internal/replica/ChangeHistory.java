@@ -137,6 +137,11 @@ public final class ChangeHistory<R> {
         while (bytes > limit) forgetOldest();
     }
 
+    /** Drops the changes up to that entry. A watch that has seen them is not affected. */
+    synchronized void purge(Index upTo) {
+        for (int left = positionOf(upTo.next()); left > 0; left--) forgetOldest();
+    }
+
     private void forgetOldest() {
         bytes -= kept.bytes(0) + OVERHEAD_BYTES;
         first = Index.of(kept.index(0) + 1);

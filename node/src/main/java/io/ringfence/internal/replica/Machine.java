@@ -285,6 +285,10 @@ public final class Machine<S, C, R> {
             Outcome<Payload> closed = new Outcome.Done<>(Payload.EMPTY, entry.id());
             return Optional.of(Reply.outcome(entry.id(), closed));
         }
+        if (entry.content() instanceof Content.SnapshotMarker c && c.purges()) {
+            sessions = sessions.purged(c.purgesUpTo());
+            changes.purge(c.purgesUpTo());
+        }
         if (entry.content() instanceof Content.VersionRaised c) {
             checkKnown(c.version(), c.format());
             if (c.reorders()) state = calls.upgrade(stateMachine, state);

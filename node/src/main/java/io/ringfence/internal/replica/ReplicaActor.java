@@ -217,9 +217,14 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         ReplicaState after = state.replay(event);
         written = after;
         retention.onFolded(state);
+        if (Retention.mayPurge(state, event)) publishPurgedEvent();
         heap.folded(event);
         reports.folded(event, after);
         return after;
+    }
+
+    private void publishPurgedEvent() {
+        shared.published().purgedEvent(lastSequenceNumber(context));
     }
 
     @Override
@@ -497,6 +502,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private void onRecovered(ReplicaState state) {
         ticks.start();
         retention.onRecovered();
+        publishPurgedEvent();
         volatileState = VolatileState.NONE;
         written = state;
         if (isRefused(state)) return;

@@ -99,6 +99,7 @@ class WireSerializerTest {
         Acknowledgement what = new Acknowledgement("out", new EventId(EntryId.of(3, 9), 1));
         operations.add(new Operation.Acknowledge(EffectsCodec.encode(what, Optional.of(X))));
         operations.add(new Operation.Mark());
+        operations.add(new Operation.Mark(Index.of(7)));
         operations.add(new Operation.Promote());
         operations.add(new Operation.StepDown());
         operations.add(new Operation.Activate());

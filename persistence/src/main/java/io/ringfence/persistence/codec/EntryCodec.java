@@ -122,8 +122,9 @@ public final class EntryCodec {
             return record.setCloseSession(
                     Proto.CloseSession.newBuilder().setSession(proto(c.session())));
         }
-        if (content instanceof Content.SnapshotMarker) {
-            return record.setMark(Proto.Mark.getDefaultInstance());
+        if (content instanceof Content.SnapshotMarker c) {
+            if (!c.purges()) return record.setMark(Proto.Mark.getDefaultInstance());
+            return record.setPurge(Proto.Purge.newBuilder().setUpTo(c.purgesUpTo().value()));
         }
         if (content instanceof Content.ClockStep c) {
             return record.setClockStep(Proto.ClockStep.newBuilder().setMillis(c.millis()));
@@ -222,6 +223,11 @@ public final class EntryCodec {
             case MEMBERS_CHANGED ->
                     new Content.MembersChanged(MembersCodec.members(true, p.getMembersChanged()));
             case MARK -> new Content.SnapshotMarker();
+            case PURGE -> {
+                Proto.Purge purge = p.getPurge();
+                yield new Content.SnapshotMarker(
+                        index(purge.hasUpTo(), purge.getUpTo(), "purged index"));
+            }
             case CLOCK_STEP -> {
                 Proto.ClockStep s = p.getClockStep();
                 yield new Content.ClockStep(number(s.hasMillis(), s.getMillis(), "clock step"));

@@ -4,7 +4,9 @@ import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.LeaderSettings;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.CloseSession;
 import io.ringfence.protocol.message.Local.MarkSnapshot;
 import io.ringfence.protocol.message.Local.OpenSession;
@@ -40,7 +42,16 @@ final class LeaderAdmission {
     /** The marker makes all replicas take a snapshot at the same index. */
     void onMark(LeaderStep step, MarkSnapshot m) {
         Optional<Rejection> why = rejection(step, 0).or(() -> LeaderLogLimit.markerRejection(step));
-        if (passes(step, m.request(), why)) append(step, m.request(), new Content.SnapshotMarker());
+        if (!passes(step, m.request(), why)) return;
+        Log log = step.replication().log();
+        Content.SnapshotMarker marker =
+                new Content.SnapshotMarker(m.purgesUpTo().min(log.lastId().index()));
+        if (marker.purges() && !Feature.PURGES.isActive(log.format())) {
+            String needed = "a purge needs data format " + Feature.PURGES.format();
+            step.act(new LeaderAction.Reject(m.request(), new Rejection.Failed(needed)));
+        } else {
+            append(step, m.request(), marker);
+        }
     }
 
     private void propose(LeaderStep step, long request, Content content) {

@@ -307,6 +307,7 @@ final class LeaderSnapshots {
                         cut.max(
                                 SnapshotPositions.compactionIndex(
                                         settings, limit, r.log(), s.index()));
+                cut = cut.max(rules.purged(r.log(), s.index()));
             }
         }
         // The local replica applies what its leader was asked for: nothing of that may pass it by.

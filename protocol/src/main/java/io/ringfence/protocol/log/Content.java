@@ -3,6 +3,7 @@ package io.ringfence.protocol.log;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Incarnation;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.ReplicaId;
@@ -156,8 +157,23 @@ public sealed interface Content {
     /** Closes a session. */
     record CloseSession(EntryId session) implements Content {}
 
-    /** Triggers a snapshot at this entry, at an operator's request. */
-    record SnapshotMarker() implements Content {}
+    /**
+     * Triggers a snapshot at this entry, at an operator's request.
+     *
+     * @param purgesUpTo zero for a plain marker; any other needs {@link Feature#PURGES}. Sessions
+     *     forget the replies up to that entry. A replica with a snapshot at or after the marker
+     *     keeps no entry up to there, and no snapshot from before the marker. Such a snapshot has
+     *     no value that was replaced or deleted before the marker, however it is stored (ADR 0083)
+     */
+    record SnapshotMarker(Index purgesUpTo) implements Content {
+        public SnapshotMarker() {
+            this(Index.ZERO);
+        }
+
+        public boolean purges() {
+            return purgesUpTo.isAfter(Index.ZERO);
+        }
+    }
 
     /** From this entry on, the replica votes as that incarnation. */
     record Readmitted(ReplicaId replica, Incarnation incarnation) implements Content {}

@@ -1,5 +1,6 @@
 package io.ringfence.protocol.log;
 
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,11 +43,15 @@ public record KeptSnapshots(
         return new KeptSnapshots(Optional.of(newest), Optional.empty(), Optional.empty());
     }
 
-    /** Adds a newer snapshot. The previous one is kept only if {@code log} reaches back to it. */
+    /**
+     * Adds a newer snapshot. The previous one is kept only if {@code log} reaches back to it, and
+     * has no purge between the two.
+     */
     public KeptSnapshots followedBy(Snapshot taken, Log log) {
+        Index purge = log.newestPurge(taken.index());
         return new KeptSnapshots(
                 Optional.of(taken),
-                newest.filter(n -> log.holds(n.at())),
+                newest.filter(n -> log.holds(n.at()) && !n.index().isBefore(purge)),
                 refused.filter(r -> isBefore(taken, r)));
     }
 

@@ -233,6 +233,26 @@ public final class Log {
         return n == null ? Index.ZERO : n.at().index();
     }
 
+    /** The newest marker up to {@code last} that purges; zero without one. */
+    public Index newestPurge(Index last) {
+        NotedEntry n = NotedEntry.upTo(noted, last);
+        while (n != null && !(n.content() instanceof Content.SnapshotMarker m && m.purges())) {
+            n = n.earlier();
+        }
+        return n == null ? Index.ZERO : n.at().index();
+    }
+
+    /** The last entry that the markers up to {@code last} purge; zero without such a marker. */
+    public Index purgedUpTo(Index last) {
+        Index purged = Index.ZERO;
+        for (NotedEntry n = NotedEntry.upTo(noted, last); n != null; n = n.earlier()) {
+            if (n.content() instanceof Content.SnapshotMarker m) {
+                purged = purged.max(m.purgesUpTo());
+            }
+        }
+        return purged;
+    }
+
     /** The id at an index, if that is the base or in the log. */
     public Optional<EntryId> idAt(Index index) {
         long offset = index.minus(base.index());

@@ -28,7 +28,9 @@ public final class LogLines {
         if (content instanceof Content.ClockStep c) return "step:" + c.millis() + "ms";
         if (content instanceof Content.OpenSession) return "session";
         if (content instanceof Content.CloseSession c) return "close:" + c.session();
-        if (content instanceof Content.SnapshotMarker) return "mark";
+        if (content instanceof Content.SnapshotMarker c) {
+            return c.purges() ? "purge:" + c.purgesUpTo() : "mark";
+        }
         if (content instanceof Content.Readmitted c) {
             return "readmitted:" + c.replica() + ":" + c.incarnation();
         }

@@ -5,6 +5,7 @@ import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.Fingerprint;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.SnapshotId;
@@ -59,7 +60,11 @@ public sealed interface Local extends Message {
     record CloseSession(long request, EntryId session) implements Local {}
 
     /** To a leader: append a snapshot marker, at which every replica takes a snapshot. */
-    record MarkSnapshot(long request) implements Local {}
+    record MarkSnapshot(long request, Index purgesUpTo) implements Local {
+        public MarkSnapshot(long request) {
+            this(request, Index.ZERO);
+        }
+    }
 
     /** To a leader: an operator activates the release that all members run. */
     record Activate(long request) implements Local {}

@@ -37,7 +37,10 @@ public final class MessageLines {
             Acknowledgement a = m.acknowledgement();
             return "Acknowledge #" + m.request() + " " + a.outbox() + " " + a.upTo();
         }
-        if (message instanceof Local.MarkSnapshot m) return "MarkSnapshot #" + m.request();
+        if (message instanceof Local.MarkSnapshot m) {
+            String purge = m.purgesUpTo().value() > 0 ? " purges " + m.purgesUpTo() : "";
+            return "MarkSnapshot #" + m.request() + purge;
+        }
         if (message instanceof Local.Propose m) {
             return "Propose #" + m.request() + " " + LogLines.command(m.payload(), m.session());
         }

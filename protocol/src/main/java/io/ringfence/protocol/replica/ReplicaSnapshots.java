@@ -165,6 +165,7 @@ final class ReplicaSnapshots {
         // A full group gets no further entry, so no later snapshot would free the larger one.
         Optional<Snapshot> larger = s.snapshot().filter(before -> before.bytes() > taken.bytes());
         if (m.diskFull() && larger.isPresent()) cut = cut.max(larger.get().index().next());
+        cut = cut.max(rules.purged(s.log(), taken.index()));
         EntryId base = s.log().idAt(cut).orElseThrow();
         Snapshot recorded = taken.withCopyOf(copyOf(s, volatileState));
         List<Event> events = List.of(new Event.SnapshotTaken(recorded, base));

@@ -154,6 +154,11 @@ public class SafetyRules {
         return kept.ids();
     }
 
+    /** A snapshot at or after a purge leaves none of the purged entries in the log (ADR 0083). */
+    public Index purged(Log log, Index snapshot) {
+        return log.purgedUpTo(snapshot);
+    }
+
     /** Whether a snapshot that was taken again has the digests of the refused one. */
     boolean isAsRecorded(Snapshot refused, Fingerprint made) {
         return !made.contradicts(refused.fingerprint());

@@ -469,6 +469,9 @@ public record DecidingState<S>(
         if (entry.content() instanceof Content.CloseSession c) {
             return with(state, sessions.close(c.session()));
         }
+        if (entry.content() instanceof Content.SnapshotMarker c && c.purges()) {
+            return with(state, sessions.purged(c.purgesUpTo()));
+        }
         if (entry.content() instanceof Content.VersionRaised c && c.format() > format) {
             PendingEffects bare =
                     Feature.BARE_EVENTS.isActive(format)

@@ -1,6 +1,7 @@
 package io.ringfence.protocol.session;
 
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.Content;
 
@@ -21,6 +22,16 @@ public sealed interface Remembered {
         if (decided.session().isEmpty()) return new Kept(at, decided.reply());
         // A slice would keep the whole append in the heap for as long as the session lives.
         return new Kept(at, Payload.wrap(decided.reply().toByteArray()));
+    }
+
+    /**
+     * Without what the state machine wrote up to that entry. A failure names no entry, so it always
+     * loses its message. These texts are replicated state.
+     */
+    default Remembered purged(Index upTo) {
+        if (this instanceof Failed) return new Failed("the reason was purged");
+        boolean old = this instanceof Kept kept && !kept.at().index().isAfter(upTo);
+        return old ? new Lost("applied, but its reply was purged") : this;
     }
 
     /** An upper bound on the memory that the result takes, equal on every replica. */

@@ -2,6 +2,7 @@ package io.ringfence.protocol.session;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.SessionLimits;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +83,12 @@ public record Session(
         }
         Answers more = stored().with(firstFrom(sequence), new Answer(sequence, kept));
         return new Session(id, limits, aliveAtMillis, acknowledgedBelow, more);
+    }
+
+    Session purged(Index upTo) {
+        List<Answer> left =
+                answers.stream().map(a -> new Answer(a.sequence(), a.what().purged(upTo))).toList();
+        return new Session(id, limits, aliveAtMillis, acknowledgedBelow, left);
     }
 
     /** An upper bound on the memory that the stored results take. */

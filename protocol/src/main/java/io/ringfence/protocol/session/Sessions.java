@@ -134,6 +134,11 @@ public final class Sessions {
         return at < 0 ? this : without(at);
     }
 
+    /** Forgets the replies up to that entry. Their commands are still never executed again. */
+    public Sessions purged(Index upTo) {
+        return new Sessions(all().stream().map(each -> each.purged(upTo)).toList());
+    }
+
     /** How long until the first session expires, if it stays idle. */
     private static long millisUntilExpiry(List<Session> alive, long steadyMillis) {
         long soonest = Long.MAX_VALUE;

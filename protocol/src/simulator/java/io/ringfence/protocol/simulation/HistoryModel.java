@@ -12,8 +12,8 @@ import io.ringfence.protocol.log.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** The reference model: the state after each committed entry, to check replicas against. */
 final class HistoryModel {
@@ -24,7 +24,10 @@ final class HistoryModel {
     private final List<Long> chains = new ArrayList<>();
     private long digest;
     private long chain;
-    private final TreeSet<Index> marks = new TreeSet<>();
+
+    /** For each snapshot marker, the last entry that it purges. */
+    private final TreeMap<Index, Index> marks = new TreeMap<>();
+
     private long bytes;
     private final List<Long> timestamps = new ArrayList<>();
     private final SimSessions sessions = new SimSessions();
@@ -49,7 +52,7 @@ final class HistoryModel {
         digest = index == 0 ? 0 : digests.get(index - 1);
         chain = index == 0 ? 0 : chains.get(index - 1);
         bytes = index == 0 ? 0 : positions.get(index - 1).totalBytes();
-        marks.tailSet(Index.of(index), false).clear();
+        marks.tailMap(Index.of(index), false).clear();
         readmissions.clear();
         members = Optional.empty();
         if (index == 0) return;
@@ -68,7 +71,9 @@ final class HistoryModel {
         if (entry.content() instanceof Content.MembersChanged c) {
             members = Optional.of(new NamedMembers(c.members(), entry.id()));
         }
-        if (entry.content() instanceof Content.SnapshotMarker) marks.add(entry.index());
+        if (entry.content() instanceof Content.SnapshotMarker c) {
+            marks.put(entry.index(), c.purgesUpTo());
+        }
         timestamps.add(SimTimestamps.after(nextTimestamp(timestamps.size()), entry));
         sessions.commit(entry);
         decisions.commit(entry);
@@ -122,13 +127,18 @@ final class HistoryModel {
 
     /** Whether a replica that has applied the log from the start takes a snapshot at that index. */
     boolean isPosition(SnapshotSettings settings, Index at) {
-        if (marks.contains(at)) return true;
+        if (marks.containsKey(at)) return true;
         if (settings.everyEntries() == 0) return false;
         if (at.value() % settings.everyEntries() == 0) return true;
         if (settings.everyBytes() == 0) return false;
         long before = at.value() == 1 ? 0 : position(Index.of(at.value() - 1)).totalBytes();
         long passed = position(at).totalBytes() / settings.everyBytes();
         return passed != before / settings.everyBytes();
+    }
+
+    /** The markers up to that index, each with the last entry that it purges. */
+    SortedMap<Index, Index> marks(Index upTo) {
+        return marks.headMap(upTo, true);
     }
 
     LogPosition position(Index at) {

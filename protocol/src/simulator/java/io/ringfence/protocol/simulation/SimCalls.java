@@ -1,5 +1,6 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.message.Local;
@@ -46,8 +47,8 @@ final class SimCalls {
         world.leaders().tell(n, ledger.sessions().next(ledger.onInvoked(), payload));
     }
 
-    void mark(SimNode n) {
-        world.leaders().tell(n, new Local.MarkSnapshot(ledger.onInvoked()));
+    void mark(SimNode n, Index purgesUpTo) {
+        world.leaders().tell(n, new Local.MarkSnapshot(ledger.onInvoked(), purgesUpTo));
     }
 
     void change(SimNode n, MemberChange change) {

@@ -3,6 +3,7 @@ package io.ringfence.protocol.simulation;
 import static java.util.stream.Collectors.joining;
 
 import io.ringfence.protocol.Describe;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.ReplicaId;
@@ -208,7 +209,7 @@ abstract class SimOperations {
 
     final void mark(SimNode n) {
         recorded("mark", n);
-        world().calls().mark(n);
+        world().calls().mark(n, Index.ZERO);
     }
 
     final void activate(SimNode n) {

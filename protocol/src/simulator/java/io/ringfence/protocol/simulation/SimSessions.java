@@ -47,6 +47,7 @@ final class SimSessions {
     private long repeated;
     private long expired;
     private long closed;
+    private boolean purged;
 
     // The model of the committed log.
 
@@ -77,6 +78,10 @@ final class SimSessions {
         }
         if (entry.content() instanceof Content.CloseSession c) {
             return new Step(before.close(c.session()), Optional.empty());
+        }
+        if (entry.content() instanceof Content.SnapshotMarker c && c.purges()) {
+            purged = true;
+            return new Step(before.purged(c.purgesUpTo()), Optional.empty());
         }
         Optional<InSession> command = commandOf(entry);
         if (command.isEmpty()) return new Step(before, Optional.empty());
@@ -155,8 +160,10 @@ final class SimSessions {
             if (v.what() instanceof Remembered.Kept kept) {
                 repeated++;
                 onAnswer(command.get(), kept.at(), awaited);
-            } else {
-                Ledger.check(!awaited, ONCE, () -> "what " + command.get() + " came to is lost");
+            } else if (awaited) {
+                // The client learns only that its command is never executed again.
+                Ledger.check(purged, ONCE, () -> "what " + command.get() + " came to is lost");
+                sequence++;
             }
         } else if (awaited) {
             expired++;

@@ -125,7 +125,7 @@ record SimSettings(
         return withFormat(SteadyTime.FORMAT);
     }
 
-    /** Scripts cannot express a data format after that of steps. */
+    /** Scripts can express only the data formats of steps and of purges. */
     SimSettings withFormat(int format) {
         return new SimSettings(
                 pace, snapshots, leaseMillis, joiners, decides, tuned, effects, format);
@@ -133,6 +133,10 @@ record SimSettings(
 
     boolean steps() {
         return format > 0;
+    }
+
+    boolean purges() {
+        return Feature.PURGES.isActive(format);
     }
 
     /** With the throughput optimizations. */
@@ -242,6 +246,8 @@ record SimSettings(
                 parsed = parsed.withEffects();
             } else if (words[i].equals("steps")) {
                 parsed = parsed.withSteps();
+            } else if (words[i].equals("purges")) {
+                parsed = parsed.withFormat(Feature.PURGES.format());
             } else if (words[i].equals("tuned")) {
                 parsed = parsed.forThroughput();
             } else throw new IllegalArgumentException("no setting of a world: " + words[i]);
@@ -261,7 +267,7 @@ record SimSettings(
         if (joiners > 0) words += " joiners=" + joiners;
         if (decides) words += " decides";
         if (effects) words += " effects";
-        if (steps()) words += " steps";
+        if (steps()) words += purges() ? " purges" : " steps";
         if (tuned) words += " tuned";
         if (!takesSnapshots()) return words;
         return words

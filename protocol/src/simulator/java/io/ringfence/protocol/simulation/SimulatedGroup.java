@@ -53,6 +53,7 @@ public final class SimulatedGroup {
         List<Step> steps = new ArrayList<>();
         SimChance draws =
                 new SimChance(seed)
+                        .with(SimPurges.FEATURE, false)
                         .with("snapshots", seed % 2 == 0)
                         .with("disasters", seed % 5 == 0)
                         // The caller brings the state machine, and compares several replicas.

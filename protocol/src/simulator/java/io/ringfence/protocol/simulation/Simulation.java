@@ -41,6 +41,7 @@ final class Simulation extends SimTurns {
                     SimLogLimits::new,
                     SimFiles::new,
                     SimHolds::new,
+                    SimPurges::new,
                     SimFailover::new,
                     SimClockRates::new,
                     // The last one, because the group may not survive it.
@@ -64,7 +65,7 @@ final class Simulation extends SimTurns {
 
     Simulation(SafetyRules rules, SimChance draws) {
         this(
-                new SimCluster(rules, voters(draws), SimSettings.drawn(draws)),
+                new SimCluster(rules, voters(draws), SimPurges.settings(draws)),
                 draws,
                 Optional.empty());
     }

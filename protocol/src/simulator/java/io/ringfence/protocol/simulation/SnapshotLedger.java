@@ -72,6 +72,7 @@ final class SnapshotLedger {
     private void onNamed(SimNode node, KeptSnapshots kept, Snapshot named) {
         node.corrupt = false;
         node.store.mended(named.id());
+        model.marks(named.index()).forEach((marker, upTo) -> checkPurged(node, marker, upTo));
         Fingerprint made = named.fingerprint();
         Ledger.check(
                 kept.refused().filter(r -> r.fingerprint().contradicts(made)).isEmpty(),
@@ -94,6 +95,24 @@ final class SnapshotLedger {
                 () -> node.id + " names " + named.at(),
                 named.position(),
                 model.position(named.index()));
+    }
+
+    private static void checkPurged(SimNode node, Index marker, Index upTo) {
+        if (upTo.equals(Index.ZERO)) return;
+        ReplicaState s = node.state;
+        Ledger.check(
+                !s.log().base().index().isBefore(upTo)
+                        && s.snapshots().ids().stream()
+                                .noneMatch(id -> id.index().isBefore(marker)),
+                "a snapshot after a purge leaves no purged entry, and no earlier snapshot",
+                () ->
+                        node.id
+                                + " keeps "
+                                + s.log()
+                                + " and "
+                                + s.snapshots().ids()
+                                + " after "
+                                + marker);
     }
 
     private static void checkRecovery(SimNode node, Checkpoint checkpoint) {

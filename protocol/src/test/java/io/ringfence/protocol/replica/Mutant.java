@@ -361,6 +361,14 @@ public enum Mutant {
                     return kept.newest().map(Snapshot::id).stream().toList();
                 }
             }),
+    /** The log keeps its usual tail after a purge. */
+    PURGED_ENTRIES_KEPT(
+            new SafetyRules() {
+                @Override
+                public Index purged(Log log, Index snapshot) {
+                    return Index.ZERO;
+                }
+            }),
     /** A received snapshot is installed without verification. */
     SNAPSHOT_UNCHECKED(
             new SafetyRules() {

@@ -106,6 +106,7 @@ class MutantTest {
             draws.with("one voter", false);
         }
         draws.with("slow snapshots", mutant == Mutant.PACE_IGNORED).with("files", false);
+        draws.with(SimPurges.FEATURE, mutant == Mutant.PURGED_ENTRIES_KEPT);
         draws.with("wrong rates", mutant == Mutant.RATE_BY_THE_LEADER);
         if (mutant == Mutant.HELD_AGAIN) draws.with("holds", true);
         if (mutant == Mutant.ERRORS_UNLIMITED) {

@@ -2,6 +2,7 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.Describe;
 import io.ringfence.protocol.Failure;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.ReplicaId;
@@ -192,7 +193,8 @@ final class Script {
                             world.hosts().realMillis() + Long.parseLong(w[2]);
             case "propose" -> propose(w);
             case "propose-in-session" -> world.calls().proposeInSession(node(w[1]));
-            case "mark" -> world.calls().mark(node(w[1]));
+            case "mark" -> world.calls().mark(node(w[1]), Index.ZERO);
+            case "purge" -> world.calls().mark(node(w[1]), Index.of(Long.parseLong(w[2])));
             case "promote" -> world.calls().promote(node(w[1]));
             case "change" -> world.calls().change(node(w[1]), ScriptGiven.change(w));
             case "members" -> print(ScriptGiven.members(node(w[1])));

@@ -180,6 +180,10 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     ClientProto.AskedOfPartition.newBuilder()
                             .setId(m.id())
                             .setTakesSnapshot(operation instanceof Operation.Mark)
+                            .setPurgesUpTo(
+                                    operation instanceof Operation.Mark mark
+                                            ? mark.purgesUpTo().value()
+                                            : 0)
                             .setWithinMillis(m.withinMillis())
                             .setReplyTo(replyTo);
             default -> throw new AssertionError("no bytes for " + operation);
@@ -291,7 +295,10 @@ public final class ClientSerializer extends SerializerWithStringManifest {
 
     private ClientWire.Request request(ClientProto.AskedOfPartition r) {
         ProtoValues.present(r.hasId() && r.hasWithinMillis() && r.hasReplyTo());
-        Operation operation = r.getTakesSnapshot() ? new Operation.Mark() : new Operation.Members();
+        Operation operation =
+                r.getTakesSnapshot()
+                        ? new Operation.Mark(Index.of(r.getPurgesUpTo()))
+                        : new Operation.Members();
         return request(r.getId(), r.getWithinMillis(), r.getReplyTo(), operation);
     }
 

@@ -3,6 +3,7 @@ package io.ringfence.api.internal.wire;
 import io.ringfence.api.Consistency;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Metadata;
 import java.util.Optional;
@@ -90,8 +91,16 @@ public sealed interface Operation {
     /** Acknowledges events of an outbox. {@code EffectsCodec} encodes the payload. */
     record Acknowledge(Payload payload) implements Idempotent {}
 
-    /** Has every replica take a snapshot at a new entry, and returns that entry. */
-    record Mark() implements Operation {}
+    /**
+     * Has every replica take a snapshot at a new entry, and returns that entry.
+     *
+     * @param purgesUpTo zero unless it is a purge, which an earlier release would not notice
+     */
+    record Mark(Index purgesUpTo) implements Operation {
+        public Mark() {
+            this(Index.ZERO);
+        }
+    }
 
     /** Starts a new epoch under the serving leader, and returns its no-op entry. */
     record Promote() implements Operation {}

@@ -103,6 +103,7 @@ class ClientSerializerTest {
                                 new Operation.CloseSession(SESSION.session()),
                                 new Operation.Watch(X),
                                 new Operation.Mark(),
+                                new Operation.Mark(Index.of(7)),
                                 new Operation.Members())
                         .map(this::request)
                         .toList();

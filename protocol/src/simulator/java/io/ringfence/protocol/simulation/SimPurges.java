@@ -1,0 +1,42 @@
+package io.ringfence.protocol.simulation;
+
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.format.Feature;
+import java.util.SplittableRandom;
+
+/** An operator purges, while all other faults go on. {@link SnapshotLedger} has the property. */
+final class SimPurges implements SimFeature {
+    static final String FEATURE = "purges";
+
+    private static final int STEPS_PER_PURGE = 80;
+
+    private final Simulation run;
+    private final SplittableRandom chance;
+
+    SimPurges(Simulation run) {
+        this.run = run;
+        this.chance = run.draws().of(FEATURE);
+    }
+
+    /** The settings of a run, with the data format of purges if it has any. */
+    static SimSettings settings(SimChance draws) {
+        SimSettings drawn = SimSettings.drawn(draws);
+        boolean purges = drawn.takesSnapshots() && drawn.steps() && draws.has(FEATURE, 30);
+        return purges ? drawn.withFormat(Feature.PURGES.format()) : drawn;
+    }
+
+    @Override
+    public void onFaultyStep() {
+        if (!run.settings().purges() || chance.nextInt(STEPS_PER_PURGE) != 0) return;
+        run.leader()
+                .filter(n -> run.runs(n) && run.process(n).takesRequests())
+                .ifPresent(this::purge);
+    }
+
+    private void purge(SimNode n) {
+        long upTo = Math.max(1, n.applied - chance.nextInt(3));
+        run.recorded("purge", n, upTo);
+        run.count("purges");
+        run.world().calls().mark(n, Index.of(upTo));
+    }
+}
