@@ -27,6 +27,7 @@ class EntityChecks {
         assertThat(run.state(Cart::class.java, "ann").items).containsExactly("A1")
         assertThat(run.submit(Cart::class.java, Abandon("ann"))).isSameAs(Unit)
         assertThat(run.states(Cart::class.java).keys).containsExactly("all")
+        assertThat(run.scan(Cart::class.java, "a", "", 10).getValue("all").items).containsExactly("A1")
     }
 
     fun aHandlerWithoutACommandNeedsNoTypeArgument() {

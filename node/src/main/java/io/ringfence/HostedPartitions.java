@@ -145,6 +145,18 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
                 .orElse(List.of());
     }
 
+    /**
+     * The kind of entity with that name, if the group has it.
+     *
+     * @hidden
+     */
+    public Optional<Kind<?, ?, ?, ?>> kind(String name) {
+        return EntityMachine.in(group.machine()).stream()
+                .flatMap(machine -> machine.kinds().all().stream())
+                .filter(kind -> kind.name().equals(name))
+                .findFirst();
+    }
+
     /** The number of partitions. */
     public int count() {
         return group.partitions();

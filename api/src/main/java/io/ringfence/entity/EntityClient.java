@@ -10,9 +10,11 @@ import io.ringfence.api.Submitter;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -45,6 +47,50 @@ public interface EntityClient<S, C, R> extends Submitter<C, R> {
 
     /** Reads with that consistency. An entry id must come from an outcome for the same key. */
     CompletionStage<Outcome<S>> state(String key, Consistency consistency, Duration within);
+
+    /**
+     * Reads one page of the entities whose keys start with the prefix, from all partitions, in the
+     * order of {@link String#compareTo}. Continue after its last key until a page is empty: a page
+     * also has a limit in bytes, so a short one need not be the last.
+     *
+     * <p>Each page is read linearizably. The pages are no snapshot, but an entity that exists
+     * throughout appears exactly once. An entity without events has no state, and is left out. The
+     * outcome has no entry id.
+     *
+     * <p>A page ends before a state that this release cannot read. The next one is {@code
+     * Rejected(Failed)}, and the reason names the key, after which the scan can continue.
+     *
+     * @param prefix empty for all keys
+     * @param after the page starts after this key, which need not exist; empty for the first page
+     * @param limit the maximum number of entities
+     */
+    default CompletionStage<Outcome<SortedMap<String, S>>> scan(
+            String prefix, String after, int limit, Duration within) {
+        return cannotScan();
+    }
+
+    /**
+     * Like {@link #scan(String, String, int, Duration)}, but skips the states that cannot be read.
+     *
+     * @param unreadable gets the key of each. It runs like a callback, and should not block
+     */
+    default CompletionStage<Outcome<SortedMap<String, S>>> scan(
+            String prefix, String after, int limit, Duration within, Consumer<String> unreadable) {
+        return cannotScan();
+    }
+
+    /**
+     * Counts the entities whose keys start with the prefix, including unreadable ones. It scans
+     * their keys, so its time grows with their number.
+     */
+    default CompletionStage<Outcome<Long>> count(String prefix, Duration within) {
+        return cannotScan();
+    }
+
+    private static <T> CompletionStage<Outcome<T>> cannotScan() {
+        Rejection none = new Rejection.BadRequest("this client cannot scan");
+        return CompletableFuture.completedFuture(new Outcome.Rejected<>(none));
+    }
 
     /**
      * Submits a command, and waits until the state of its entity satisfies the condition, also

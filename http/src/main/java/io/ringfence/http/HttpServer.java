@@ -5,6 +5,7 @@ import io.ringfence.HostedGroup;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
+import io.ringfence.http.internal.routes.EntityRoutes;
 import io.ringfence.http.internal.routes.GroupRoutes;
 import io.ringfence.http.internal.routes.InspectorRoutes;
 import io.ringfence.http.internal.routes.PartitionRoutes;
@@ -167,6 +168,7 @@ public final class HttpServer implements AutoCloseable {
                                 new PartitionRoutes(settings, group.name(), hosted).addTo(routes);
                                 new InspectorRoutes(settings, group.name(), each, hosted)
                                         .addTo(routes);
+                                new EntityRoutes(settings, hosted).addTo(routes);
                                 new PartitionTransferRoutes(settings, group).addTo(routes);
                                 NodeReadinessRoutes.addForPartitions(group, routes);
                                 Function<OperatedGroup<?, ?>, Routes> assembling =

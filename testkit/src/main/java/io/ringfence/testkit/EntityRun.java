@@ -4,6 +4,8 @@ import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityIds;
 import io.ringfence.entity.internal.EntityMachine;
+import io.ringfence.entity.internal.EntityQuery;
+import io.ringfence.entity.internal.EntityRange;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.StoredEntity;
@@ -84,18 +86,36 @@ public final class EntityRun {
         return states(kind(kind));
     }
 
+    /** One page of {@link #states}, like {@link io.ringfence.entity.EntityClient#scan}. */
+    public <S, C, E, R> SortedMap<String, S> scan(
+            Class<? extends Entity<S, C, E, R>> kind, String prefix, String after, int limit) {
+        EntityQuery.Scan.check(kind(kind).name(), prefix, after, limit);
+        return scan(kind(kind), prefix, after, limit);
+    }
+
+    /** The number of entities whose keys start with the prefix. */
+    public <S, C, E, R> long count(Class<? extends Entity<S, C, E, R>> kind, String prefix) {
+        return scan(kind, prefix, "", Integer.MAX_VALUE).size();
+    }
+
     <S> SortedMap<String, S> states(Kind<S, ?, ?, ?> kind) {
-        SortedMap<String, S> states = new TreeMap<>();
+        return scan(kind, "", "", Integer.MAX_VALUE);
+    }
+
+    private <S> SortedMap<String, S> scan(
+            Kind<S, ?, ?, ?> kind, String prefix, String after, int limit) {
+        TreeMap<String, S> states = new TreeMap<>();
         for (EntityMap partition : run.states()) {
-            for (var stored = partition.from(""); stored.hasNext(); ) {
-                Map.Entry<String, byte[]> each = stored.next();
-                if (!EntityIds.kind(each.getKey()).equals(kind.name())) continue;
-                byte[] json = StoredEntity.of(each.getValue()).state();
-                if (json.length > 0) {
-                    states.put(EntityIds.key(each.getKey()), kind.state(each.getKey(), json));
-                }
+            EntityRange range =
+                    EntityRange.read(
+                            partition, kind.name(), prefix, after, limit, Integer.MAX_VALUE);
+            for (EntityRange.Item each : range.items()) {
+                states.put(
+                        each.key(),
+                        kind.state(EntityIds.of(kind.name(), each.key()), each.state()));
             }
         }
+        while (states.size() > limit) states.pollLastEntry();
         return Collections.unmodifiableSortedMap(states);
     }
 

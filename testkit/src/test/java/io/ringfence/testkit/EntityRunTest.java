@@ -8,6 +8,7 @@ import io.ringfence.entities.Shop.Order;
 import io.ringfence.entities.Shop.Order.Status;
 import io.ringfence.outbox.EntityOutbox;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,6 +32,18 @@ class EntityRunTest {
                 .containsExactly(new Order.Placed("tea"), new Order.Moved(Status.FILLED));
         assertThat(shop.published("orders", Order.Moved.class))
                 .containsExactly(new Order.Moved(Status.FILLED));
+    }
+
+    @Test
+    void aScanPagesThroughThePrefixOfOneKind() {
+        for (String key : List.of("a", "t/1", "t/2", "t/3", "u"))
+            shop.submit(Shop.Stock.class, new Shop.Stock.Add(key, 5));
+        shop.submit(Order.class, new Order.Expire("t/0", 1_000));
+
+        assertThat(shop.scan(Shop.Stock.class, "t/", "", 2)).containsOnlyKeys("t/1", "t/2");
+        assertThat(shop.scan(Shop.Stock.class, "t/", "t/2", 2)).isEqualTo(Map.of("t/3", 5L));
+        assertThat(shop.count(Shop.Stock.class, "t/")).isEqualTo(3);
+        assertThat(shop.count(Order.class, "")).isZero();
     }
 
     @Test

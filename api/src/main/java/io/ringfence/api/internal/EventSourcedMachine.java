@@ -197,6 +197,11 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return definition.query(state, context, query);
     }
 
+    /** Throws {@link IllegalArgumentException} unless the group has that many partitions. */
+    public void requirePartitions(int count) {
+        partition.requireCount(count);
+    }
+
     /** Like {@link #decide}, for a timer. Whatever this method throws postpones the timer. */
     public EncodedDecision<S> onTimer(S state, Context context, String key, MutationGuard guard) {
         Decision<E, R> decision =

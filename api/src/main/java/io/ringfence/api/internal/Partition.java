@@ -49,6 +49,16 @@ public record Partition(int number, int count) {
                         .formatted(owner, count, number, MISROUTED));
     }
 
+    /**
+     * Throws {@link IllegalArgumentException} if a request to all partitions expects another count.
+     */
+    void requireCount(int expected) {
+        if (expected == count) return;
+        throw new IllegalArgumentException(
+                "the request is for %d partitions, but the group has %d: %s"
+                        .formatted(expected, count, MISROUTED));
+    }
+
     /** Whether a partition has rejected a request because the key is not its own. */
     public static boolean isMisrouted(Rejection rejection) {
         return rejection.reason().contains(MISROUTED);

@@ -3,7 +3,10 @@ package io.ringfence.entity.internal;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.JsonCodec;
 import io.ringfence.api.internal.MachineOfKinds;
+import io.ringfence.protocol.Payload;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -12,14 +15,20 @@ import java.util.List;
  * {@code {"account":{"Open":{"name":"ann"}}}}. Queries of the adapter are in the field {@code @},
  * and an {@link Awaited} command is in {@code await:account}. Each replica encodes a state for each
  * write, so states are frames, which start with the byte 1. A reply that comes with a state is a
- * further frame, which earlier builds ignore.
+ * further frame, which earlier builds ignore. A {@link Repair} is frames in {@code import or
+ * repair}, which is what an earlier build then reports as unknown.
  */
 final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> {
     private static final String QUERY = "@";
     private static final String AWAITED = "await:";
+    private static final String REPAIR = "import or repair";
     private static final EventCodec<EntityQuery> QUERIES = JsonCodec.events(EntityQuery.class);
     private static final byte[] STATE = {'S'};
     private static final byte[] DELETED = {'D'};
+    private static final byte[] PAGE = {'P'};
+    private static final byte[] REPAIRED = {'R'};
+    private static final byte[] YES = {1};
+    private static final ByteBuffer SCAN = ByteBuffer.wrap(Frames.bytes("{\"@\":{\"Scan\":"));
 
     private record Field(String name, byte[] json) {}
 
@@ -32,6 +41,7 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     @Override
     public byte[] encodeCommand(Object command) {
         if (command instanceof EntityQuery query) return object(QUERY, QUERIES.encode(query));
+        if (command instanceof Repair repair) return object(REPAIR, repair.bytes());
         if (command instanceof Awaited awaited) {
             Kind<?, ?, ?, ?> kind = kinds.taking(awaited.value());
             return object(AWAITED + kind.name(), kind.encodeCommand(awaited.value()));
@@ -43,6 +53,7 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     @Override
     public Object decodeCommand(byte[] bytes) {
         Field field = field(Addressed.of(bytes).map(Addressed::command).orElse(bytes));
+        if (field.name().equals(REPAIR)) return Repair.of(field.json());
         if (field.name().startsWith(AWAITED)) {
             String kind = field.name().substring(AWAITED.length());
             return new Awaited(kinds.named(kind).decodeCommand(field.json()));
@@ -53,11 +64,22 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
         EntityQuery query = QUERIES.decode(field.json());
         // Throws for the kind of a later release, so that the rejection asks for an upgrade.
         if (query instanceof EntityQuery.Read read) kinds.ofId(read.id());
+        if (query instanceof EntityQuery.Scan scan) kinds.named(scan.kind());
         return query;
+    }
+
+    /** Decodes nothing, because a replica asks this for each query. */
+    static boolean isScan(Payload query) {
+        return query.size() > SCAN.limit()
+                && query.buffer().slice().limit(SCAN.limit()).equals(SCAN);
     }
 
     @Override
     public byte[] encodeReply(EntityReply reply) {
+        if (reply instanceof EntityReply.Page page) return encodePage(page);
+        if (reply instanceof EntityReply.Repaired repaired) {
+            return Frames.join(REPAIRED, repaired.changed() ? YES : Frames.NONE);
+        }
         if (reply instanceof EntityReply.State state) {
             return Frames.join(
                     state.deleted() ? DELETED : STATE, Frames.bytes(state.id()), state.json());
@@ -76,7 +98,11 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     @Override
     public EntityReply decodeReply(byte[] bytes) {
         if (bytes.length > 0 && bytes[0] == STATE.length) {
-            List<byte[]> parts = Frames.split(bytes, 3);
+            List<byte[]> parts = Frames.split(bytes, 2);
+            if (Arrays.equals(parts.get(0), PAGE)) return page(parts);
+            if (Arrays.equals(parts.get(0), REPAIRED)) {
+                return new EntityReply.Repaired(parts.get(1).length > 0);
+            }
             var state =
                     new EntityReply.State(
                             Frames.text(parts.get(1)),
@@ -87,6 +113,23 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
                     : new EntityReply.Unchanged(reply(parts.get(3)), state);
         }
         return reply(bytes);
+    }
+
+    private static byte[] encodePage(EntityReply.Page page) {
+        List<byte[]> parts = new ArrayList<>(List.of(PAGE, page.more() ? YES : Frames.NONE));
+        for (EntityReply.Page.Item item : page.items()) {
+            parts.add(Frames.bytes(item.key()));
+            parts.add(item.value());
+        }
+        return Frames.join(parts.toArray(byte[][]::new));
+    }
+
+    private static EntityReply.Page page(List<byte[]> parts) {
+        List<EntityReply.Page.Item> items = new ArrayList<>();
+        for (int i = 2; i < parts.size(); i += 2) {
+            items.add(new EntityReply.Page.Item(Frames.text(parts.get(i)), parts.get(i + 1)));
+        }
+        return new EntityReply.Page(items, parts.get(1).length > 0);
     }
 
     private EntityReply.Reply reply(byte[] bytes) {

@@ -8,6 +8,40 @@ public sealed interface EntityQuery {
     record Read(String id) implements EntityQuery {}
 
     /**
+     * Queries an {@link EntityReply.Page} of one partition.
+     *
+     * @param after the page starts after this key; empty for the first page
+     * @param partitions how many the client queries. Any other number is rejected, because the
+     *     client would miss entities
+     */
+    record Scan(String kind, String prefix, String after, int limit, int partitions, Form form)
+            implements EntityQuery {
+        /** What a page has beside each key. */
+        public enum Form {
+            /** Nothing. */
+            KEYS,
+            /** What {@link Kind#received} decodes. */
+            STATES,
+            /** The line of an export. */
+            LINES
+        }
+
+        /** Throws {@link IllegalArgumentException} unless these are valid arguments of a scan. */
+        public static void check(String kind, String prefix, String after, int limit) {
+            if (prefix == null || after == null) {
+                throw new IllegalArgumentException(
+                        "a scan takes \"\", and not null, for all keys and for the first page");
+            }
+            if (!prefix.isEmpty()) EntityIds.of(kind, prefix);
+            if (!after.isEmpty()) EntityIds.of(kind, after);
+            if (limit < 1) {
+                throw new IllegalArgumentException(
+                        "the limit is " + limit + ", but must be at least 1");
+            }
+        }
+    }
+
+    /**
      * Watches some entities of one partition. Each id sets one bit of the filter, so that a poll
      * stays small however many it follows. The client drops the changes of other ids that match.
      */

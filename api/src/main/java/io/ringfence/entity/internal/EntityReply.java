@@ -1,5 +1,7 @@
 package io.ringfence.entity.internal;
 
+import java.util.List;
+
 /** A reply of the adapter, or a change. */
 public sealed interface EntityReply {
     /** The reply of a decision. */
@@ -13,6 +15,23 @@ public sealed interface EntityReply {
      */
     record State(String id, byte[] json, boolean deleted) implements EntityReply {}
 
+    /** The reply to a {@link Repair}. */
+    record Repaired(boolean changed) implements EntityReply {}
+
     /** The reply to an {@link Awaited} command that has left that state as it was. */
     record Unchanged(Reply reply, State state) implements EntityReply {}
+
+    /**
+     * Consecutive entities, in the order of their keys.
+     *
+     * @param more whether later entities exist. The page is then not empty
+     */
+    record Page(List<Item> items, boolean more) implements EntityReply {
+        /** The value is in the {@link EntityQuery.Scan.Form} of the scan. */
+        public record Item(String key, byte[] value) {}
+
+        public String lastKey() {
+            return items.get(items.size() - 1).key();
+        }
+    }
 }

@@ -6,6 +6,7 @@ import io.ringfence.api.internal.codec.KindTypes;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.Entity;
+import io.ringfence.protocol.Payload;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -54,9 +55,15 @@ public final class Kinds {
         return new EntityCodec(this);
     }
 
+    /** Whether those are the bytes of an {@link EntityQuery.Scan}. */
+    public static boolean isScan(Payload query) {
+        return EntityCodec.isScan(query);
+    }
+
     /** The id of the entity that a command or an {@link EntityQuery.Read} is for. */
     public String key(Object command) {
         if (command instanceof Awaited awaited) return key(awaited.value());
+        if (command instanceof Repair repair) return repair.id();
         return command instanceof EntityQuery.Read read ? read.id() : taking(command).idOf(command);
     }
 

@@ -98,6 +98,20 @@ public final class Revisions<S> {
         return whole.encode(state);
     }
 
+    /**
+     * Decodes an operator's JSON as the kind's own class, or throws {@link
+     * IllegalArgumentException}.
+     */
+    @SuppressWarnings("unchecked") // the last revision has the kind's class
+    public S parse(String json) {
+        try {
+            return (S) codecs(last()).stored().event().readExactly(json);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "the kind " + kind + " cannot read this state: " + FailureText.part(e), e);
+        }
+    }
+
     S read(String id, RevisedJson state) {
         return migrated(id, state.revision(), decode(id, state));
     }

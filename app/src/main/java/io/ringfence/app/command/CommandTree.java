@@ -17,6 +17,7 @@ import io.ringfence.app.command.data.LockCommand;
 import io.ringfence.app.command.data.PutCommand;
 import io.ringfence.app.command.data.TransactionCommand;
 import io.ringfence.app.command.data.WatchCommand;
+import io.ringfence.app.command.internal.EntityCommands;
 import io.ringfence.app.command.local.DemoCommand;
 import io.ringfence.app.command.local.EmptyReplicaCommand;
 import io.ringfence.app.command.local.JournalCommand;
@@ -68,6 +69,9 @@ final class CommandTree {
                     Map.entry("unfreeze", GroupFreeze.Unfreeze.class),
                     Map.entry("export", KeyFiles.Export.class),
                     Map.entry("import", KeyFiles.Import.class),
+                    Map.entry("entity", EntityCommands.class),
+                    Map.entry("entity replace", EntityCommands.Replace.class),
+                    Map.entry("entity delete", EntityCommands.Delete.class),
                     Map.entry("new-epoch", GroupCommands.NewEpoch.class),
                     Map.entry("promote", GroupCommands.Promote.class),
                     Map.entry("step-down", GroupCommands.StepDown.class),

@@ -327,6 +327,48 @@ class EntityInspectorTest {
     }
 
     @Test
+    void aRepairRequiresItsDigestKeepsTimersAndNamesItsOperator() {
+        String text = "x".repeat(5_000);
+        submit(new Order.Move("repaired", Order.Status.PLACED));
+        submit(new Order.Expire("repaired", 3_600_000));
+        String digest = entity("order", "repaired").path("digest").asText();
+        String state = "{\"article\":\"" + text + "\"}";
+        int port = SERVERS.get(1).port();
+
+        assertThat(
+                        terminal.run(
+                                port,
+                                "entity",
+                                "replace",
+                                "order",
+                                "repaired",
+                                state,
+                                "--digest",
+                                digest))
+                .as(terminal::err)
+                .isZero();
+        assertThat(terminal.run(port, "entity", "delete", "order", "repaired", "--digest", digest))
+                .isOne();
+        assertThat(terminal.err()).contains("has changed");
+
+        assertThat(entity("order", "repaired").path("timers")).hasSize(1);
+        String path = inspect(0, "state", "/order/repaired").get(1).path("path").asText();
+        assertThat(inspect(0, "state", path).get(0).path("value").asText()).isEqualTo(text);
+
+        assertThat(terminal.run(port, "entity", "delete", "order", "repaired")).isZero();
+        JsonNode deleted = entity("order", "repaired");
+        assertThat(
+                        Stream.of(
+                                "/exists",
+                                "/items/0/commandType",
+                                "/items/0/cancelled/0",
+                                "/items/0/metadata/operator",
+                                "/items/2/commandType"))
+                .map(each -> deleted.at(each).asText())
+                .containsExactly("false", "Delete", "expiry", "anonymous", "Replace");
+    }
+
+    @Test
     void aPartitionIsFoundOnlyByKindAndKey() {
         for (String key : List.of("17", "t/07", "stock", "stock/")) {
             assertThat(get(400, "/v1/partitions?key=" + key).path("detail").asText())

@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Several kinds of entity as one partitioned state machine. Its commands are those of the kinds, or
- * an {@link EntityQuery}, and its keys are {@link EntityIds}.
+ * Several kinds of entity as one partitioned state machine. Its commands are those of the kinds, a
+ * {@link Repair} or an {@link EntityQuery}, and its keys are {@link EntityIds}.
  */
 public final class EntityMachine
         implements MachineOfKinds<EntityMap, Object, EntityEvent, EntityReply> {
@@ -82,13 +82,23 @@ public final class EntityMachine
     public Decision<EntityEvent, EntityReply> decide(
             EntityMap entities, Context context, Object command) {
         if (command instanceof Awaited awaited) return decideAwaited(entities, context, awaited);
+        if (command instanceof Repair repair) return decideRepair(entities, repair);
         Kind<?, ?, ?, ?> kind = kinds.taking(command);
         return loaded(kind, kind.idOf(command), entities).decide(context, command);
     }
 
     private LoadedEntity<?, ?, ?, ?> loaded(Kind<?, ?, ?, ?> kind, String id, EntityMap entities) {
-        int revision = revisions.getOrDefault(kind.name(), kind.states().last());
-        return new LoadedEntity<>(kind, id, entities, logsAllEvents, revision);
+        return new LoadedEntity<>(kind, id, entities, logsAllEvents, revision(kind));
+    }
+
+    private int revision(Kind<?, ?, ?, ?> kind) {
+        return revisions.getOrDefault(kind.name(), kind.states().last());
+    }
+
+    private Decision<EntityEvent, EntityReply> decideRepair(EntityMap entities, Repair repair) {
+        Kind<?, ?, ?, ?> kind = kinds.ofId(repair.id());
+        StoredEntity stored = StoredEntity.of(entities.get(repair.id()));
+        return new RepairedEntity<>(kind, repair.id(), stored, revision(kind)).decide(repair);
     }
 
     private Decision<EntityEvent, EntityReply> decideAwaited(

@@ -85,6 +85,7 @@ record EntityListings(
         byte[] stored = map().get(id);
         ObjectNode result =
                 named(id).put("exists", stored != null).put("at", applied.at().toString());
+        result.put("digest", stored == null ? null : StoredEntity.of(stored).digest());
         result.set("state", state(id, stored));
         ObjectNode timers =
                 page.beside()

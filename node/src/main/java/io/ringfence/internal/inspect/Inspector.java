@@ -144,7 +144,7 @@ public final class Inspector {
                 page.of(
                         children.map(Children::all).orElse(Stream.empty()),
                         child -> item(path, child));
-        if (children.isEmpty()) result.set("value", new ValueJson().of(value));
+        if (children.isEmpty()) result.set("value", ValueJson.alone(value));
         children.filter(all -> all.size() >= 0).ifPresent(all -> result.put("total", all.size()));
         return result.put("path", path).put("at", applied.at().toString());
     }
@@ -153,7 +153,7 @@ public final class Inspector {
         ValueJson values = new ValueJson();
         String key = values.key(child.key());
         ObjectNode item = ValueJson.JSON.objectNode().put("key", key);
-        if (Children.of(child.value()).isPresent()) {
+        if (Children.of(child.value()).isPresent() || ValueJson.isLongText(child.value())) {
             item.put("path", Listing.path(parent, key));
         }
         item.set("value", values.of(child.value()));

@@ -29,6 +29,7 @@ final class ValueJson {
 
     private static final String CUT = "…";
     private static final int ITEM_CHARS_MAX = 16_384;
+    private static final int ALONE_CHARS_MAX = 256 << 10;
     private static final int CHILDREN_MAX = 50;
     private static final int DEPTH_MAX = 12;
     private static final int NUMBER_BITS_MAX = 65_536;
@@ -40,6 +41,20 @@ final class ValueJson {
 
     JsonNode of(Object value) {
         return of(value, 0);
+    }
+
+    /** A value at its own path, where a text is shown in full if it could be in an entity. */
+    static JsonNode alone(Object value) {
+        Object content = value instanceof Optional<?> optional ? optional.orElse(null) : value;
+        return content instanceof CharSequence text && text.length() <= ALONE_CHARS_MAX
+                ? JSON.textNode(text.toString())
+                : new ValueJson().of(value);
+    }
+
+    /** Whether the value is a text that is abridged except at its own path. */
+    static boolean isLongText(Object value) {
+        if (value instanceof Optional<?> optional) return isLongText(optional.orElse(null));
+        return value instanceof CharSequence text && text.length() > TEXT_CHARS_MAX;
     }
 
     private JsonNode of(Object value, int depth) {

@@ -52,14 +52,20 @@ record MachineQueries<S, C, R>(Machine<S, C, R> machine, ReadAhead<C> reads) {
 
     private Outcome<Payload> undecodable(Throwable e) {
         if (e instanceof AwaitsUpgrade later) machine.types().refused(later);
-        Optional<String> name = TypeGate.unknownName(e);
-        if (name.isEmpty() || !MachineFormats.isJson(machine.codec())) {
-            return new Outcome.Rejected<>(machine.rejection(ANSWERING, e));
-        }
-        return awaitingUpgrade(
-                "the release that got the query does not know "
-                        + name.get()
-                        + ": ringfence status names the nodes to upgrade");
+        return ofLaterRelease(e)
+                .filter(any -> MachineFormats.isJson(machine.codec()))
+                .orElseGet(() -> new Outcome.Rejected<>(machine.rejection(ANSWERING, e)));
+    }
+
+    /** The rejection of a query that has failed at a name which a later release may know. */
+    static Optional<Outcome<Payload>> ofLaterRelease(Throwable e) {
+        return TypeGate.unknownName(e)
+                .map(
+                        name ->
+                                awaitingUpgrade(
+                                        "the release that got the query does not know "
+                                                + name
+                                                + ": ringfence status names the nodes to upgrade"));
     }
 
     private Outcome<Payload> answer(R result) {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /** The queries that a replica could answer if their state were loaded, in order. */
 final class WaitingQueries {
     private final Queue<RunQuery> waiting = new ArrayDeque<>();
+    private final Scans scans = new Scans();
     private final Consumer<RunQuery> answer;
     private final Runnable onLoaded;
     private long bytes;
@@ -28,16 +29,20 @@ final class WaitingQueries {
 
     /** Answers at once if nothing has to be read. */
     void add(RunQuery query, Machine<?, ?, ?> machine) {
-        if (waiting.isEmpty() && tryAnswer(query, machine)) return;
+        boolean scan = Scans.isScan(query, machine);
+        if (!scan && waiting.isEmpty() && tryAnswer(query, machine)) return;
         GroupContext shared = machine.shared();
-        if (bytes < shared.budget().bytes(Buffer.READS)) {
+        long taken = bytes + scans.bytes();
+        if (taken >= shared.budget().bytes(Buffer.READS) || (scan && scans.isFull())) {
+            long retryMillis = shared.settings().tick().toMillis();
+            int count = waiting.size() + scans.waiting();
+            LeaderReservations.respond(
+                    query, WaitingBytes.overloaded("reads from disk", count, taken, retryMillis));
+        } else if (scan) {
+            scans.add(query, machine);
+        } else {
             waiting.add(query);
             bytes += WaitingBytes.of(query.query());
-        } else {
-            long retryMillis = shared.settings().tick().toMillis();
-            LeaderReservations.respond(
-                    query,
-                    WaitingBytes.overloaded("reads from disk", waiting.size(), bytes, retryMillis));
         }
     }
 

@@ -220,9 +220,19 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
                 .thenCompose(
                         known ->
                                 known instanceof Outcome.Done<Integer> done
-                                        ? all(done.result(), one)
+                                        ? all(done.result(), one).thenApply(this::doubting)
                                         : CompletableFuture.completedFuture(
                                                 List.of(Requester.notDone(known))));
+    }
+
+    /** The next request learns the number of partitions again if one of them has another. */
+    private List<Outcome<R>> doubting(List<Outcome<R>> outcomes) {
+        for (Outcome<R> each : outcomes) {
+            if (each instanceof Outcome.Rejected<R> r && Partition.isMisrouted(r.rejection())) {
+                count.doubt(outcomes.size());
+            }
+        }
+        return outcomes;
     }
 
     /** The results of one request to each of that many partitions, in order. */

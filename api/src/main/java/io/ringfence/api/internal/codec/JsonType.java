@@ -312,6 +312,18 @@ public final class JsonType<T> {
         return read(asDeclared(bytes), false);
     }
 
+    /** Like {@link #read(byte[])} for what a person has written, so it cuts off no fraction. */
+    public T readExactly(String json) {
+        @SuppressWarnings("unchecked") // a record of the declared type
+        T direct =
+                hasStoredInitialValues()
+                        ? null
+                        : (T) flat().read(json.getBytes(StandardCharsets.UTF_8));
+        if (direct != null) return direct;
+        ObjectReader by = reader().without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+        return parsed(() -> by.readValue(json));
+    }
+
     /** Like {@link #read(byte[])}, but skips the fields that only a later release knows. */
     T readKnownFields(byte[] bytes) {
         return read(bytes, true);

@@ -27,12 +27,15 @@ import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,6 +50,7 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
     private final PartitionedClient<Object, EntityReply> partitions;
     private final Supplier<ActorSystem<?>> system;
     private final SharedPolls polls;
+    private final KindScans<S> scans;
     private final int waitsMax;
     private final Semaphore waits;
 
@@ -67,6 +71,7 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
         this.partitions = partitions;
         this.system = system;
         this.polls = new SharedPolls(partitions, new Callbacks(group), stopped);
+        this.scans = new KindScans<>(kind, new MergedPages(kind.name(), partitions, stopped));
         this.waitsMax = system.get().settings().config().getInt(WAITS);
         this.waits = new Semaphore(waitsMax);
     }
@@ -86,6 +91,23 @@ public final class KindClient<S, C, R> implements EntityClient<S, C, R> {
     public CompletionStage<Outcome<S>> state(String key, Consistency consistency, Duration within) {
         return withFeed(() -> key, feed -> feed.read(consistency, within))
                 .thenApply(outcome -> outcome.map(read -> read.changes().get(0).what()));
+    }
+
+    @Override
+    public CompletionStage<Outcome<SortedMap<String, S>>> scan(
+            String prefix, String after, int limit, Duration within) {
+        return scans.scan(prefix, after, limit, Deadline.after(within), Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<Outcome<SortedMap<String, S>>> scan(
+            String prefix, String after, int limit, Duration within, Consumer<String> unreadable) {
+        return scans.scan(prefix, after, limit, Deadline.after(within), Optional.of(unreadable));
+    }
+
+    @Override
+    public CompletionStage<Outcome<Long>> count(String prefix, Duration within) {
+        return scans.count(prefix, Deadline.after(within));
     }
 
     @Override

@@ -3,6 +3,9 @@ package io.ringfence.app.command.data;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ringfence.app.command.internal.EntityCalls;
+import io.ringfence.app.command.internal.EntityExport;
+import io.ringfence.app.command.internal.EntityImport;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
@@ -17,11 +20,13 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
  * The commands {@code export} and {@code import}. Each line is {@code {"key":"a","value":"text"}},
- * with {@code valueBase64} instead for a binary value.
+ * with {@code valueBase64} instead for a binary value. In a group of entities, their first
+ * parameter is a kind.
  */
 public final class KeyFiles {
     private static final String VALUE = "value";
@@ -35,20 +40,42 @@ public final class KeyFiles {
                 "Prints all keys that begin with a prefix, with their values, a line of JSON each:"
                         + " see import.",
                 "Each key is as it was when it was read. For one state of the whole group see"
-                        + " backup."
+                        + " backup.",
+                "In a group of entities, export KIND [PREFIX] prints the keys and states of a kind."
             })
     public static final class Export extends ClientCommand {
         @Parameters(
-                paramLabel = "PREFIX",
+                index = "0",
+                paramLabel = "PREFIX|KIND",
                 arity = "0..1",
                 defaultValue = "",
-                description = "Else all.")
+                description = "A prefix of keys (default: all), or a kind of entity.")
+        private String first;
+
+        @Parameters(
+                index = "1",
+                paramLabel = "PREFIX",
+                arity = "0..1",
+                description = "After a kind: only the keys that start with this text.")
         private String prefix;
+
+        @Option(names = "--count", description = "Print only the number of entities.")
+        private boolean count;
 
         @Override
         public Integer call() {
-            KeyCommands.forValues(this, prefix, "consistency=linearizable", this::print);
+            if (EntityCalls.hasEntities(client())) return exportEntities();
+            if (count || prefix != null) throw EntityCalls.noEntities();
+            KeyCommands.forValues(this, first, "consistency=linearizable", this::print);
             return Exit.OK;
+        }
+
+        private int exportEntities() {
+            if (first.isEmpty())
+                throw new CommandFailure(
+                        Exit.USAGE, "this group has entities: use export KIND [PREFIX]");
+            EntityExport export = new EntityExport(this, first, prefix == null ? "" : prefix);
+            return count ? export.count() : export.print();
         }
 
         private void print(String key, HttpResponse value) {
@@ -62,23 +89,49 @@ public final class KeyFiles {
             description = {
                 "Stores keys with their values, from a line of JSON each, as export prints them:",
                 "  {\"key\":\"a\",\"value\":\"text\"}   {\"key\":\"b\",\"valueBase64\":\"/w==\"}",
-                "Existing keys are overwritten. The command can be repeated after a failure."
+                "Existing keys are overwritten. The command can be repeated after a failure.",
+                "In a group of entities, import KIND [FILE] creates entities, with an admin token:",
+                "  {\"key\":\"17\",\"state\":{\"status\":\"OPEN\"}}"
             })
     public static final class Import extends ClientCommand {
         private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
         @Parameters(
-                paramLabel = "FILE",
+                index = "0",
+                paramLabel = "FILE|KIND",
                 arity = "0..1",
                 defaultValue = Input.STANDARD,
-                description = "Default: standard input.")
+                description = "A file of keys (default: standard input), or a kind of entity.")
         private String file;
+
+        @Parameters(
+                index = "1",
+                paramLabel = "FILE",
+                arity = "0..1",
+                description = "After a kind: its file (default: standard input).")
+        private String entities;
+
+        @Option(names = "--replace", description = "Also replace the states of existing entities.")
+        private boolean replace;
 
         private KeyWriter keys;
         private long lastProgressNanos = System.nanoTime();
 
         @Override
         public Integer call() {
+            boolean ofEntities = replace || entities != null;
+            boolean mayBeKind = !file.equals(Input.STANDARD) && file.matches("[\\w-]+");
+            if (!mayBeKind && ofEntities)
+                throw new CommandFailure(Exit.USAGE, "name the kind first: import KIND [FILE]");
+            if (mayBeKind && EntityCalls.hasEntities(client())) {
+                return new EntityImport(this, file, replace)
+                        .from(entities == null ? Input.STANDARD : entities);
+            }
+            if (ofEntities) throw EntityCalls.noEntities();
+            return importKeys();
+        }
+
+        private int importKeys() {
             KeyWriter writer = new KeyWriter(client());
             keys = writer;
             BufferedReader lines = lines();
@@ -95,6 +148,10 @@ public final class KeyFiles {
         }
 
         private CommandFailure failure(CommandFailure cause) {
+            if (cause.getMessage().contains("/v1/registry") && EntityCalls.hasEntities(client())) {
+                return new CommandFailure(
+                        Exit.USAGE, "this group has entities: use import KIND [FILE]");
+            }
             String before = "; " + written() + " were imported before";
             return new CommandFailure(cause.exit(), cause.getMessage() + before);
         }

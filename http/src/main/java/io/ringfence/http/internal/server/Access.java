@@ -21,6 +21,10 @@ public record Access(List<Right> rights, BiConsumer<Request, String> check) {
     public static final Access OPERATE = to(Right.OPERATE);
     public static final Access INSPECT = to(Right.INSPECT);
 
+    /** No right includes this, so that a token gains nothing by an upgrade. */
+    public static final Access ADMIN =
+            new Access(List.of(Right.OPERATE), (request, none) -> request.caller().requireAdmin());
+
     public static Access to(Right right) {
         return to(right, (request, none) -> "");
     }

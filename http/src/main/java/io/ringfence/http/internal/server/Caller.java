@@ -58,6 +58,26 @@ public final class Caller {
     }
 
     /**
+     * @throws Refusal 403 unless the token is an admin token
+     */
+    void requireAdmin() {
+        if (account.unrestricted()) return;
+        String detail =
+                name() + " may not change entities: use an admin token, which has the right all";
+        throw new Refusal(Problem.rejected(403, detail).with("missingRight", "all"));
+    }
+
+    /** Writes what a request does to the audit log, whose own lines have only its route. */
+    public void audit(String action) {
+        Dispatcher.AUDIT.info("{} {} in the group {}", name(), action, group);
+    }
+
+    /** The name of the token, or "anonymous". */
+    public String accountName() {
+        return account.name();
+    }
+
+    /**
      * Requires one of the rights, for any name.
      *
      * @throws Refusal 403 that names the first right

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /** Authorizes a request and passes it to its route. Called on the server's thread. */
 public record Dispatcher(Guard guard, BrowserGuard browsers) {
-    private static final Logger AUDIT = LoggerFactory.getLogger("io.ringfence.http.Audit");
+    static final Logger AUDIT = LoggerFactory.getLogger("io.ringfence.http.Audit");
 
     /** The path as the client wrote it, from {@code /v1/} on. */
     private static final String PATH = "Ringfence-Path";

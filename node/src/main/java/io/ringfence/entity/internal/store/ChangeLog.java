@@ -24,6 +24,12 @@ final class ChangeLog {
     private static final int CHUNK_BYTES_MAX = 64 << 10;
     private static final int CAPACITY_MIN = 8;
 
+    /** How many changes each page of a scan may have to sort. */
+    private static final int UNSORTED_MAX = 2_048;
+
+    /** The first {@code length} changes in the order of their keys. */
+    record Sorted(int length, SortedChanges changes) {}
+
     /** Keeps clients from choosing keys that collide. No result depends on it. */
     private static final long SEED = ThreadLocalRandom.current().nextLong();
 
@@ -45,6 +51,9 @@ final class ChangeLog {
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private int size;
     private int usedSlots;
+
+    /** Null until a scan needs it. */
+    private volatile Sorted sorted;
 
     static long hash(byte[] key) {
         long hash = SEED;
@@ -160,5 +169,18 @@ final class ChangeLog {
         long shift = (long) allChunks.size() << Integer.SIZE;
         allChunks.addAll(chunks);
         return Arrays.stream(addresses, from, to).map(address -> address + shift);
+    }
+
+    /** Nearly all of the first changes. The result is kept for the further pages of a scan. */
+    Sorted sorted(int length) {
+        Sorted known = sorted;
+        if (known != null && known.length() <= length && length - known.length() <= UNSORTED_MAX) {
+            return known;
+        }
+        List<byte[]> own = new ArrayList<>();
+        long[] all = export(0, length, own).toArray();
+        Sorted now = new Sorted(length, new SortedChanges(own, all, new byte[0]));
+        sorted = now;
+        return now;
     }
 }

@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The stored values of a partition's entities by id: recent changes in the heap, over the replica's
@@ -61,6 +62,15 @@ public final class EntityMap {
             return LongStream.concat(
                     log.export((int) skipped, length, chunks),
                     new ChangeLog().with(0, lastKey, lastValue).export(0, 1, chunks));
+        }
+
+        /** Those from that key on, in two runs, of which the newer comes first. */
+        Stream<SortedChanges> sorted(byte[] fromKey) {
+            ChangeLog.Sorted most = log.sorted(length);
+            List<byte[]> chunks = new ArrayList<>();
+            long[] rest = export(from + most.length(), chunks).toArray();
+            return Stream.of(
+                    new SortedChanges(chunks, rest, fromKey), most.changes().from(fromKey));
         }
     }
 
@@ -249,24 +259,37 @@ public final class EntityMap {
         return value == null ? 0 : (long) id.length() + value.length;
     }
 
-    /** The entities from that id on, in the order of {@link String#compareTo}. Blocks. */
+    /**
+     * The entities from that id on, in the order of {@link String#compareTo}. Blocks. Later calls,
+     * also on later values, reuse most of the sorting.
+     */
     public Iterator<Map.Entry<String, byte[]>> from(String id) {
-        return scan(id);
+        List<Changes> all = inHeap();
+        long floor = all.get(all.size() - 1).from();
+        byte[] key = EntityPages.key(id);
+        List<SortedChanges> runs = all.stream().flatMap(changes -> changes.sorted(key)).toList();
+        return new EntityScan(key, new MergedChanges(runs), () -> table(floor));
     }
 
     /** See {@link EntityPages}. Blocks. */
     Iterator<byte[]> records() {
-        return EntityPages.records(count, scan(""));
+        return EntityPages.records(count, scan());
     }
 
-    /** Sorts only the changes that the current table lacks. */
-    private EntityScan scan(String from) {
+    /** The newest come first. */
+    private List<Changes> inHeap() {
         List<Changes> all = new ArrayList<>(List.of(newest));
         for (Layer layer : layers) {
             Changes changes = layer.changes;
             if (changes == null) break;
             all.add(changes);
         }
+        return all;
+    }
+
+    /** Sorts only the changes that the current table lacks, and keeps nothing. */
+    private EntityScan scan() {
+        List<Changes> all = inHeap();
         long floor = all.get(all.size() - 1).from();
         EntityTable table = source == null ? null : source.current();
         long covered = fits(table, floor) ? table.count() : floor;
@@ -274,9 +297,9 @@ public final class EntityMap {
         Collections.reverse(all);
         long[] addresses =
                 all.stream().flatMapToLong(changes -> changes.export(covered, chunks)).toArray();
-        byte[] fromKey = EntityPages.key(from);
-        return new EntityScan(
-                fromKey, new SortedChanges(chunks, addresses, fromKey), () -> table(covered));
+        byte[] first = EntityPages.key("");
+        SortedChanges sorted = new SortedChanges(chunks, addresses, first);
+        return new EntityScan(first, new MergedChanges(List.of(sorted)), () -> table(covered));
     }
 
     /** Reads all entities, unless the counts differ. */

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  */
 @SuppressWarnings("ReferenceEquality") // tables and cursors have an identity
 final class EntityScan implements Iterator<Map.Entry<String, byte[]>>, EntityPages.Sorted {
-    private final SortedChanges changes;
+    private final MergedChanges changes;
     private final Supplier<EntityTable> tables;
     private final Cursor stored = new Cursor();
 
@@ -33,7 +33,7 @@ final class EntityScan implements Iterator<Map.Entry<String, byte[]>>, EntityPag
     /**
      * @param tables supplies a table that fits the changes, or null if they are complete
      */
-    EntityScan(byte[] fromKey, SortedChanges changes, Supplier<EntityTable> tables) {
+    EntityScan(byte[] fromKey, MergedChanges changes, Supplier<EntityTable> tables) {
         this.changes = changes;
         this.tables = tables;
         this.resumeKey = fromKey;

@@ -46,6 +46,24 @@ final class SortedChanges {
         }
     }
 
+    private SortedChanges(SortedChanges all) {
+        this.chunks = all.chunks;
+        this.addresses = all.addresses;
+        this.size = all.size;
+    }
+
+    /** Another pass over these changes, from that key on. Thread-safe. */
+    SortedChanges from(byte[] key) {
+        SortedChanges rest = new SortedChanges(this);
+        int end = size;
+        while (rest.next < end) {
+            int middle = (rest.next + end) >>> 1;
+            if (rest.at(addresses[middle]).compareTo(key) < 0) rest.next = middle + 1;
+            else end = middle;
+        }
+        return rest;
+    }
+
     private Cursor at(long address) {
         ChangeLog.open(cursor, chunks, address);
         return cursor;

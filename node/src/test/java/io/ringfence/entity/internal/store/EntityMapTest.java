@@ -146,6 +146,8 @@ class EntityMapTest {
             random.ints(random.nextInt(5), 0, 4)
                     .forEach(letter -> id.append("\0kl€".charAt(letter)));
             pair = pair.after(new Write(id.toString(), Write.random(random).value()));
+            // Some of these scans reuse the sorting of the previous one.
+            if (n % 1_500 == 0) pair.checkFrom(id.toString());
         }
 
         pair.checkFrom("");

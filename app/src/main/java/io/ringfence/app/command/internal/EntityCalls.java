@@ -1,0 +1,79 @@
+package io.ringfence.app.command.internal;
+
+import io.ringfence.app.command.support.ClientCommand;
+import io.ringfence.app.command.support.CommandFailure;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.NodeCalls;
+import io.ringfence.app.command.support.Table;
+import io.ringfence.internal.client.Deadline;
+import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.internal.client.HttpResponse;
+import io.ringfence.internal.client.Result;
+import java.time.Duration;
+
+/** The requests of one export or import, which outlast overload and failovers, and its progress. */
+public final class EntityCalls {
+    private static final String PATH = "/v1/entities";
+    private static final int NOT_FOUND = 404;
+    private static final int FORBIDDEN = 403;
+
+    /** How long the work may make no progress, as during the snapshot of a large state. */
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
+    private static final Duration PROGRESS_EVERY = Duration.ofSeconds(2);
+
+    private final ClientCommand command;
+    private Deadline stalled = Deadline.in(STALL_TIMEOUT);
+    private Deadline nextReport = Deadline.in(PROGRESS_EVERY);
+    private String reported = "";
+
+    EntityCalls(ClientCommand command) {
+        this.command = command;
+    }
+
+    /** Whether the group has entities. A node of an earlier release denies it. */
+    public static boolean hasEntities(NodeCalls client) {
+        HttpResponse response = client.sendUnchecked(client.request(PATH));
+        if (response.status() == NOT_FOUND) return false;
+        // The request that follows names the right that it needs.
+        if (response.status() != FORBIDDEN) NodeCalls.requireSuccess(response);
+        return true;
+    }
+
+    /** For a command that only a group of entities can run. */
+    public static CommandFailure noEntities() {
+        return new CommandFailure(
+                Exit.REJECTED,
+                "the group at this URL has no entities, or its node runs an earlier release of"
+                    + " Ringfence: add /groups/NAME to --url, or upgrade the node");
+    }
+
+    static HttpRequest request(String kind) {
+        return HttpRequest.get(PATH + "/" + NodeCalls.escaped(kind));
+    }
+
+    static String entities(long count) {
+        return "%,d %s".formatted(count, count == 1 ? "entity" : "entities");
+    }
+
+    /** Whether the caller should repeat the request, after the pause that this call has made. */
+    boolean awaitRetry(Result result) {
+        if (!result.isUnserved() && result.kind() != Result.Kind.OVERLOADED) return false;
+        if (!stalled.sleep(RETRY_PAUSE) || stalled.isOver()) return false;
+        report("retrying: " + Table.plain(result.reason()));
+        return true;
+    }
+
+    void progressed(long entities) {
+        stalled = Deadline.in(STALL_TIMEOUT);
+        report(entities(entities) + " so far");
+    }
+
+    private void report(String line) {
+        if (!nextReport.isOver() || line.equals(reported)) return;
+        nextReport = Deadline.in(PROGRESS_EVERY);
+        reported = line;
+        command.console.err().println(line);
+    }
+}

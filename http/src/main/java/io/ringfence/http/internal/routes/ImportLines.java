@@ -1,0 +1,180 @@
+package io.ringfence.http.internal.routes;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import io.ringfence.api.internal.values.ValueText;
+import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.Kind;
+import io.ringfence.entity.internal.Repair;
+import io.ringfence.http.Utf8;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+
+/**
+ * The commands in the body of an import. They end before the first bad line, so that nothing after
+ * it is imported. A line is parsed only when its turn comes. Not thread-safe.
+ */
+final class ImportLines implements Iterator<Repair.Import> {
+    private static final String FORM = "{\"key\":\"17\",\"state\":{...}}";
+
+    /** The size of the body limits a number, and the kind's codec has its own limits. */
+    private static final JsonFactory JSON =
+            JsonFactory.builder()
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder()
+                                    .maxNumberLength(Integer.MAX_VALUE)
+                                    .maxNameLength(Integer.MAX_VALUE)
+                                    .build())
+                    .build();
+
+    private final Kind<?, ?, ?, ?> kind;
+    private final boolean replaces;
+    private final byte[] body;
+
+    /** For each command so far, how many lines are before its own. */
+    private final List<Integer> linesBefore = new ArrayList<>();
+
+    private int position;
+    private int lines;
+    private Repair.Import next;
+    private Optional<String> problem = Optional.empty();
+
+    ImportLines(Kind<?, ?, ?, ?> kind, boolean replaces, byte[] body) {
+        this.kind = kind;
+        this.replaces = replaces;
+        this.body = body;
+    }
+
+    @Override
+    public boolean hasNext() {
+        while (next == null && problem.isEmpty() && position < body.length) readLine();
+        return next != null;
+    }
+
+    @Override
+    public Repair.Import next() {
+        if (!hasNext()) throw new NoSuchElementException();
+        Repair.Import command = next;
+        next = null;
+        return command;
+    }
+
+    /** How many lines are finished once that many commands are, including blank ones. */
+    int linesDone(int commands) {
+        return commands < linesBefore.size() ? linesBefore.get(commands) : lines;
+    }
+
+    /** What is wrong with the line after that many commands. */
+    Optional<String> problemAfter(int commands) {
+        return problem.filter(any -> commands == linesBefore.size());
+    }
+
+    private void readLine() {
+        int start = position;
+        while (position < body.length && body[position] != '\n') position++;
+        try {
+            String line = text(Arrays.copyOfRange(body, start, position++));
+            if (!line.isBlank()) {
+                next = command(line);
+                linesBefore.add(lines);
+            }
+            lines++;
+        } catch (IllegalArgumentException e) {
+            problem = Optional.of(e.getMessage());
+        }
+    }
+
+    /** Files that were joined have a byte order mark in the middle. */
+    static String text(byte[] bytes) {
+        try {
+            String text = Utf8.text(bytes, 1);
+            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("it is not UTF-8: save the file as UTF-8", e);
+        }
+    }
+
+    private Repair.Import command(String line) {
+        try (JsonParser json = JSON.createParser(line)) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
+                throw malformed("it is not an object; jq -c '.[]' converts an array");
+            }
+            String key = null;
+            String state = null;
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                String field = json.currentName();
+                json.nextToken();
+                switch (field) {
+                    case "key" -> key = key(json);
+                    case "state" -> state = source(json, line);
+                    case "unreadable" ->
+                            throw new IllegalArgumentException(
+                                    "its state was unreadable when it was exported: correct the"
+                                        + " state, and remove the field unreadable");
+                    default -> throw malformed("it has the field " + ValueText.of(field));
+                }
+            }
+            if (json.nextToken() != null) throw malformed("it has more than one object");
+            if (key == null || state == null)
+                throw malformed("it has no " + (key == null ? "key" : "state"));
+            kind.states().parse(state);
+            return new Repair.Import(EntityIds.of(kind.name(), key), state, replaces);
+        } catch (JsonEOFException e) {
+            throw malformed("it ends within its object; jq -c joins the lines of an object");
+        } catch (IOException e) {
+            throw notJson(e);
+        }
+    }
+
+    /** Databases export an id as a number. */
+    private static String key(JsonParser json) throws IOException {
+        if (json.hasToken(JsonToken.VALUE_STRING) || json.hasToken(JsonToken.VALUE_NUMBER_INT))
+            return json.getText();
+        throw malformed("its key is not a text");
+    }
+
+    /** The current value as it was written, so that no number is rounded. */
+    private static String source(JsonParser json, String line) throws IOException {
+        int start = (int) json.currentTokenLocation().getCharOffset();
+        json.skipChildren().finishToken();
+        return line.substring(start, (int) json.currentLocation().getCharOffset());
+    }
+
+    /**
+     * Throws {@link IllegalArgumentException} for a name that occurs twice, of which the kind would
+     * read one.
+     */
+    static String checked(String state) {
+        try (JsonParser json = JSON.createParser(state)) {
+            json.nextToken();
+            json.skipChildren();
+            return state;
+        } catch (IOException e) {
+            throw notJson(e);
+        }
+    }
+
+    private static IllegalArgumentException notJson(IOException e) {
+        String why =
+                e instanceof JsonProcessingException json
+                        ? json.getOriginalMessage()
+                        : e.getMessage();
+        return new IllegalArgumentException("it is not JSON: " + why, e);
+    }
+
+    private static IllegalArgumentException malformed(String why) {
+        return new IllegalArgumentException(why + ". Each line must be like " + FORM);
+    }
+}

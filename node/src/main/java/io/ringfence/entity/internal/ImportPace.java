@@ -1,0 +1,86 @@
+package io.ringfence.entity.internal;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How many commands an import may have outstanding . Entries between its own show that others write
+ * too. It then proceeds in rounds that take at most twice as long as a single command, and rests
+ * between them. Not thread-safe.
+ */
+final class ImportPace {
+    /** Leaves room in the session, which the application on this node shares. */
+    static final int WINDOW_ALONE = 768;
+
+    private static final int ROUND_MIN = 8;
+    private static final int ROUND_MAX = 128;
+
+    /**
+     * Every such round has a single command, which measures what a write takes without the import.
+     */
+    private static final int PROBE_EVERY = 8;
+
+    /** This many other entries in one sample are live traffic. Fewer may be the group's own. */
+    private static final int LIVE_ENTRIES = 4;
+
+    private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** The newest index of the import in each partition; 0 before the first. */
+    private final long[] newest;
+
+    private long sampleStartNanos;
+    private long otherEntries;
+    private long yieldUntilNanos;
+    private long rounds;
+    private int round = ROUND_MIN;
+
+    /** Follows the median of the probes. */
+    private double singleNanos;
+
+    /** It starts by yielding, because it knows nothing yet. */
+    ImportPace(int partitions, long nowNanos) {
+        this.newest = new long[partitions];
+        this.sampleStartNanos = nowNanos;
+        this.yieldUntilNanos = nowNanos + SAMPLE_NANOS / 2;
+    }
+
+    /** One of the import's commands has that entry. They may come in any order. */
+    void onEntry(int partition, long index, long nowNanos) {
+        if (nowNanos - sampleStartNanos > SAMPLE_NANOS) {
+            sampleStartNanos = nowNanos;
+            otherEntries = 0;
+        }
+        if (newest[partition] > 0) otherEntries += Math.max(0, index - newest[partition]) - 1;
+        newest[partition] = Math.max(newest[partition], index);
+        if (otherEntries >= LIVE_ENTRIES) yieldUntilNanos = nowNanos + SAMPLE_NANOS;
+    }
+
+    boolean yields(long nowNanos) {
+        return yieldUntilNanos - nowNanos > 0;
+    }
+
+    /** The size of the next round. */
+    int round() {
+        return isProbe() ? 1 : round;
+    }
+
+    private boolean isProbe() {
+        return rounds % PROBE_EVERY == 0;
+    }
+
+    /** A round has ended. Returns how long to rest, in nanoseconds. */
+    long afterRound(long tookNanos) {
+        boolean probe = isProbe();
+        rounds++;
+        if (probe) {
+            singleNanos =
+                    singleNanos == 0
+                            ? tookNanos
+                            : Math.max(0.8 * singleNanos, Math.min(1.1 * singleNanos, tookNanos));
+            return 0;
+        }
+        int next = tookNanos <= 2 * singleNanos ? round + round / 8 : round - round / 4;
+        round = Math.max(ROUND_MIN, Math.min(ROUND_MAX, next));
+        return Math.min(REST_NANOS_MAX, tookNanos);
+    }
+}
