@@ -241,22 +241,20 @@ public final class HostedGroup<C, R> implements Submitter<C, R> {
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
         // Checked here too, because there may be no actor system yet.
         EventSourcedMachine.require(name(), group.machine(), machine);
-        return addHandler(outbox, here -> here.deliver(machine, outbox));
+        return addHandler(outbox.name(), here -> here.deliver(machine, outbox));
     }
 
     /** Registers the handler of that outbox with the handle of each actor system. */
-    Registration addHandler(
-            Outbox<?, ?> outbox, Function<GroupHandle<C, R>, Registration> registering) {
-        if (!outboxes.add(outbox.name())) {
-            throw new IllegalArgumentException(
-                    "the outbox " + outbox.name() + " already has a handler");
+    Registration addHandler(String outbox, Function<GroupHandle<C, R>, Registration> registering) {
+        if (!outboxes.add(outbox)) {
+            throw new IllegalArgumentException("the outbox " + outbox + " already has a handler");
         }
         Registration registered = registrations.add(registering);
         AtomicBoolean closed = new AtomicBoolean();
         return () -> {
             if (closed.getAndSet(true)) return;
             registered.close();
-            outboxes.remove(outbox.name());
+            outboxes.remove(outbox);
         };
     }
 

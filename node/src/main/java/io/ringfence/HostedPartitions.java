@@ -10,6 +10,7 @@ import io.ringfence.api.GroupMessage;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.Callbacks;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.api.internal.client.PartitionRouter;
@@ -24,11 +25,18 @@ import io.ringfence.internal.NodeGroups;
 import io.ringfence.internal.calls.OperatorCall.Action;
 import io.ringfence.internal.calls.OutboxChange;
 import io.ringfence.internal.calls.PartitionCalls;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.partition.RunningReplica;
+import io.ringfence.internal.table.ReplicaTable;
+import io.ringfence.internal.table.TableDefinition;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.table.StateTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -56,6 +65,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     private final Traces traces;
     private final HostedGroup<?, ?> table;
     private final Map<String, EntityClient<?, ?, ?>> entities = new ConcurrentHashMap<>();
+    private final List<StateTable<?>> tables = new CopyOnWriteArrayList<>();
     private volatile Optional<NodePartitions<C, R>> current = Optional.empty();
     private volatile PartitionCalls calls;
     private volatile String url = "";
@@ -313,9 +323,55 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     public <E> Registration deliver(EventSourced<?, C, E, R> machine, Outbox<E, C> outbox) {
         EventSourcedMachine.require(group.name(), group.machine(), machine);
         return table.addHandler(
-                outbox,
+                outbox.name(),
                 handle ->
                         current.orElseThrow()
-                                .onEachReplica(replica -> replica.deliver(machine, outbox)));
+                                .onEachReplica(
+                                        replica -> replica.handle().deliver(machine, outbox)));
+    }
+
+    /**
+     * Keeps a table up to date for every partition that this node leads. Every node needs it.
+     * Prefer {@link ReplicaSetup#withTable}: until this call, a history lacks events and commands.
+     *
+     * @throws IllegalArgumentException if this group lacks the table's kind, or has a table of that
+     *     name
+     */
+    public Registration addTable(StateTable<?> added) {
+        TableDefinition<?> definition = added.definition();
+        definition.kindOf(group.name(), EntityMachine.in(group.machine()));
+        Registration running =
+                table.addHandler(
+                        GroupEffects.TABLE + added.name(),
+                        handle -> {
+                            NodePartitions<C, R> node = current.orElseThrow();
+                            if (HostSetup.isTrial(node.host().system())) return () -> {};
+                            return node.onEachReplica(replica -> follow(definition, replica));
+                        });
+        tables.add(added);
+        return () -> {
+            running.close();
+            tables.remove(added);
+        };
+    }
+
+    private <S> Registration follow(TableDefinition<S> definition, RunningReplica<C, R> replica) {
+        GroupContext shared = replica.shared();
+        int number = Integer.parseInt(shared.group().substring(group.name().length() + 1));
+        return ReplicaTable.start(
+                shared,
+                replica.requester(),
+                new Partition(number, count()),
+                definition,
+                definition.kindOf(group.name(), EntityMachine.in(replica.machine())));
+    }
+
+    /**
+     * The tables that this node has.
+     *
+     * @hidden
+     */
+    public List<StateTable<?>> tables() {
+        return List.copyOf(tables);
     }
 }

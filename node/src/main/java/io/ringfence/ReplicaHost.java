@@ -37,6 +37,7 @@ import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.table.StateTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,6 +127,7 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
         this.first = setup.group();
         setup.all().forEach(group -> all.add(hosted(group, setup.directory())));
         setup.outboxes().forEach(delivery -> all.forEach(delivery::addTo));
+        setup.tables().forEach(this::addTable);
         // These throw for an invalid setup, so they precede all that would have to be released.
         this.place = place(systems.isEmpty() && server.isEmpty());
         this.directory = DataDirectory.open(setup.directory(), place.groups(), place.replica());
@@ -173,6 +175,12 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
                 replica,
                 own,
                 Rosters.isReader(settings) && ownsSeeds ? NodePlace.othersThan(own, seeds) : seeds);
+    }
+
+    private void addTable(StateTable<?> table, String group) {
+        all.stream()
+                .filter(each -> each.description().name().equals(group))
+                .forEach(each -> each.partitions().orElseThrow().addTable(table));
     }
 
     /** The actor system name in the seed addresses; empty without seeds. */

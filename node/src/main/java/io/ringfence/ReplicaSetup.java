@@ -14,8 +14,10 @@ import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.Database;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.table.StateTable;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,7 @@ import java.util.stream.Stream;
  * @param metrics the registry for the metrics of all groups
  * @param outboxes the handlers of outboxes
  * @param observations the registry for traces
+ * @param tables the tables of states, each with the name of its group
  */
 public record ReplicaSetup<C, R>(
         Group<?, C, R> group,
@@ -43,7 +46,8 @@ public record ReplicaSetup<C, R>(
         List<Group<?, ?, ?>> further,
         Optional<MeterRegistry> metrics,
         List<Delivery<?, ?, ?>> outboxes,
-        ObservationRegistry observations) {
+        ObservationRegistry observations,
+        Map<StateTable<?>, String> tables) {
     /** The handler of an outbox, for the group with that state machine. */
     public record Delivery<D, E, A>(EventSourced<?, D, E, A> machine, Outbox<E, D> outbox) {
         boolean isFor(Group<?, ?, ?> group) {
@@ -62,6 +66,31 @@ public record ReplicaSetup<C, R>(
     public ReplicaSetup {
         further = List.copyOf(further);
         outboxes = List.copyOf(outboxes);
+        tables = Map.copyOf(tables);
+    }
+
+    /** Creates a setup without tables. */
+    public ReplicaSetup(
+            Group<?, C, R> group,
+            Path directory,
+            Config overrides,
+            Optional<Database> database,
+            Optional<Function<ActorSystemSetup, ActorSystem<?>>> systems,
+            List<Group<?, ?, ?>> further,
+            Optional<MeterRegistry> metrics,
+            List<Delivery<?, ?, ?>> outboxes,
+            ObservationRegistry observations) {
+        this(
+                group,
+                directory,
+                overrides,
+                database,
+                systems,
+                further,
+                metrics,
+                outboxes,
+                observations,
+                Map.of());
     }
 
     /** Creates a setup without traces. */
@@ -255,6 +284,26 @@ public record ReplicaSetup<C, R>(
      *     the outbox already has a handler
      */
     public ReplicaSetup<C, R> withOutbox(Group<?, ?, ?> entities, EntityOutbox<?> outbox) {
+        EntityMachine machine = machineOf(entities);
+        return withOutbox(machine, outbox.outbox(machine));
+    }
+
+    /**
+     * Adds a table with the states of one kind to a group of entities. Every node needs it.
+     *
+     * @throws IllegalArgumentException when the group lacks that kind, or this setup already has a
+     *     table of that name
+     */
+    public ReplicaSetup<C, R> withTable(Group<?, ?, ?> entities, StateTable<?> table) {
+        table.definition().kindOf(entities.name(), Optional.of(machineOf(entities)));
+        if (tables.keySet().stream().anyMatch(each -> each.name().equals(table.name()))) {
+            throw new IllegalArgumentException(
+                    "there is a table " + table.name() + " already: each needs another name");
+        }
+        return changed(copy -> copy.tables.put(table, entities.name()));
+    }
+
+    private EntityMachine machineOf(Group<?, ?, ?> entities) {
         Optional<EntityMachine> machine =
                 all().stream()
                         .filter(each -> each.name().equals(entities.name()))
@@ -265,7 +314,7 @@ public record ReplicaSetup<C, R>(
                     "this setup has no group of entities named %s: call withGroup first"
                             .formatted(entities.name()));
         }
-        return withOutbox(machine.get(), outbox.outbox(machine.get()));
+        return machine.get();
     }
 
     /** Returns all groups that this node hosts. */
@@ -293,7 +342,8 @@ public record ReplicaSetup<C, R>(
                 copy.further,
                 copy.metrics,
                 copy.outboxes,
-                copy.observations);
+                copy.observations,
+                copy.tables);
     }
 
     /** The components that can change. A generated builder would be public in this package. */
@@ -305,5 +355,6 @@ public record ReplicaSetup<C, R>(
         Optional<MeterRegistry> metrics = metrics();
         final List<Delivery<?, ?, ?>> outboxes = new ArrayList<>(outboxes());
         ObservationRegistry observations = observations();
+        final Map<StateTable<?>, String> tables = new HashMap<>(tables());
     }
 }

@@ -90,7 +90,7 @@ public final class ReadModel implements AutoCloseable {
         return strings("SELECT event FROM events ORDER BY n");
     }
 
-    List<String> strings(String query) {
+    public List<String> strings(String query) {
         try (Connection sql = source.getConnection();
                 Statement statement = sql.createStatement();
                 ResultSet rows = statement.executeQuery(query)) {

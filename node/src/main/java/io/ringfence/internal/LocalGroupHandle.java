@@ -261,7 +261,7 @@ public final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaI
     }
 
     RunningReplica<C, R> running() {
-        return new RunningReplica<>(shared, this, actor, refs, requester);
+        return new RunningReplica<>(shared, this, actor, refs, requester, outboxes.machine());
     }
 
     private CompletionStage<Outcome<Members>> membersRequest(Operation operation, Duration within) {

@@ -55,6 +55,10 @@ final class LocalOutboxes<C, R> {
         this.requester = requester;
     }
 
+    StateMachine<?, C, R> machine() {
+        return machine;
+    }
+
     <E> Registration deliver(EventSourced<?, C, E, R> definition, Outbox<E, C> outbox) {
         EventSourcedMachine<?, C, E, R> sourced =
                 EventSourcedMachine.require(shared.group(), machine, definition);
@@ -112,6 +116,9 @@ final class LocalOutboxes<C, R> {
 
     CompletionStage<Outcome<EntryId>> skip(
             GroupHandle<?, ?> group, String outbox, EventId upTo, Duration within) {
+        if (outbox.startsWith(GroupEffects.TABLE)) {
+            return rejected("a table holds no events, so there is nothing to skip");
+        }
         Deadline end = Deadline.after(within);
         Payload request = EffectsCodec.encode(new Acknowledgement(outbox, upTo), Optional.empty());
         return withStatus(group, outbox, end, (found, at) -> send(request, end));

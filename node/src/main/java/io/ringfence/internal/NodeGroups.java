@@ -96,6 +96,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -272,16 +273,18 @@ public final class NodeGroups {
                         ReplicaIdentity.Role.TABLE);
         hosted.tableStarted();
         GroupTypes activated = table.running().shared().types();
+        AtomicBoolean explained = new AtomicBoolean(tree.groups().get().inspector());
         NodePartitions<C, R> partitions =
                 new NodePartitions<>(
                         new PartitionHost<>(
                                 system,
                                 (EventSourcedMachine<?, C, ?, R>)
-                                        activated.withDefaults(forThisNode(group.machine())),
+                                        activated.withDefaults(logging(group.machine(), explained)),
                                 group.partitions(),
                                 group.voters(),
                                 table.running(),
-                                new PartitionStarter(types, directory, table.running().shared()),
+                                new PartitionStarter(
+                                        types, directory, table.running().shared(), explained),
                                 () -> data.current().map(DataOwnership.Held::ownership),
                                 meterFactory.with(
                                         "replica",
@@ -297,11 +300,12 @@ public final class NodeGroups {
     }
 
     @SuppressWarnings("unchecked") // an equal state machine has the same types
-    private <S, C, R> StateMachine<S, C, R> forThisNode(StateMachine<S, C, R> machine) {
+    private static <S, C, R> StateMachine<S, C, R> logging(
+            StateMachine<S, C, R> machine, AtomicBoolean explained) {
         Optional<EntityMachine> entities = EntityMachine.in(machine);
-        if (entities.isEmpty() || tree.groups().get().inspector()) return machine;
+        if (entities.isEmpty()) return machine;
         return (StateMachine<S, C, R>)
-                new EventSourcedMachine<>(entities.get().loggingOnlyPublishedEvents());
+                new EventSourcedMachine<>(entities.get().loggingAllEventsIf(explained::get));
     }
 
     /** Partitions take no part in downing or in the balancing of other groups' leaders. */
@@ -318,8 +322,11 @@ public final class NodeGroups {
         private final Path directory;
         private final GroupContext table;
         private final Set<GroupEffects> effects = ConcurrentHashMap.newKeySet();
+        private final AtomicBoolean explained;
 
-        PartitionStarter(GroupTypes types, Path directory, GroupContext table) {
+        PartitionStarter(
+                GroupTypes types, Path directory, GroupContext table, AtomicBoolean explained) {
+            this.explained = explained;
             this.table = table;
             this.directory = directory;
             this.types = types;
@@ -339,7 +346,7 @@ public final class NodeGroups {
                 shared = createContext(roster, bound, own, Optional.of(peers), storage);
             }
             effects.add(shared.effects());
-            shared.effects().beside(effects);
+            shared.effects().beside(effects, explained);
             hosted.partitionStarted();
             NamesakesActor.add(system, namesakes, shared, ReplicaIdentity.Role.partitionOf(table));
             LocalGroupHandle<C, R> handle =

@@ -8,6 +8,9 @@ import java.util.Optional;
  * An outbox, as one replica sees it. Only the leader's node delivers, so only its status has
  * failures.
  *
+ * <p>A {@code StateTable} appears as {@code table.NAME}. Its {@code events} are the entries that it
+ * lags behind the leader's log, and at least 1 unless it is known to be up to date.
+ *
  * @param events the number of events that are not acknowledged yet
  * @param bytes what these events count towards {@code ringfence.outbox.size}
  * @param oldest the entry of the next event to deliver; empty when the outbox is empty
@@ -24,6 +27,7 @@ import java.util.Optional;
  * @param call the oldest call of the handler that is in flight
  * @param deadLetters the number of events that were given up. They count towards {@code bytes}, but
  *     not towards {@code events}
+ * @param refilled present while a table refills: how many rows and entities it has compared
  */
 public record OutboxStatus(
         String name,
@@ -37,7 +41,8 @@ public record OutboxStatus(
         Optional<Integer> oldestPosition,
         Optional<String> stopped,
         Optional<Call> call,
-        long deadLetters) {
+        long deadLetters,
+        Optional<Long> refilled) {
     /**
      * A call of the handler that has not returned.
      *
@@ -45,6 +50,36 @@ public record OutboxStatus(
      * @param slow whether it is older than {@code ringfence.outbox.slow-call}
      */
     public record Call(String subject, long ageMillis, boolean slow) {}
+
+    /** Without a refill. */
+    public OutboxStatus(
+            String name,
+            long events,
+            long bytes,
+            Optional<EntryId> oldest,
+            long ageMillis,
+            boolean handled,
+            int failures,
+            Optional<String> lastError,
+            Optional<Integer> oldestPosition,
+            Optional<String> stopped,
+            Optional<Call> call,
+            long deadLetters) {
+        this(
+                name,
+                events,
+                bytes,
+                oldest,
+                ageMillis,
+                handled,
+                failures,
+                lastError,
+                oldestPosition,
+                stopped,
+                call,
+                deadLetters,
+                Optional.empty());
+    }
 
     /** Without the position of the next event, not stopped, and without a call or dead letters. */
     public OutboxStatus(

@@ -3,6 +3,7 @@ package io.ringfence.outbox;
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
 import io.ringfence.fence.internal.SqlTimeouts;
+import io.ringfence.outbox.internal.HandlerTransaction;
 import io.ringfence.outbox.internal.Position;
 import io.ringfence.outbox.internal.PositionedTarget;
 import io.ringfence.outbox.internal.Transactions;
@@ -124,7 +125,7 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         Position next = attempt.resume().apply(found, retired(sql, attempt, found));
         List<Published<E>> fresh = after(next, row, events);
         if (!fresh.isEmpty()) {
-            HandlerTransaction.run(sql, handler, fresh);
+            HandlerTransaction.run(sql, lent -> handler.handle(lent, fresh));
             Published<E> last = fresh.get(fresh.size() - 1);
             next = new Position(id(last), last.time().toEpochMilli(), next.owner());
         }

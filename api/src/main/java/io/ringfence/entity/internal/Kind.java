@@ -37,6 +37,7 @@ public final class Kind<S, C, E, R> {
     private final boolean replies;
     private final Codec<C, R> commands;
     private final EventCodec<E> events;
+    private final EventCodec<E> wholeEvents;
     private final Revisions<S> states;
     private final Supplier<MissingFields> group;
 
@@ -49,6 +50,7 @@ public final class Kind<S, C, E, R> {
         this.replies = types.classOf(ReleaseTypes.REPLIES) != Void.class;
         this.commands = new JsonCommands<>(types.command(), types.reply(), true);
         this.events = new JsonEvents<>(types.event());
+        this.wholeEvents = new JsonEvents<>(types.event().whole());
         this.states = new Revisions<>(name, types, entity.migration().steps(), group);
         this.group = group;
     }
@@ -128,6 +130,17 @@ public final class Kind<S, C, E, R> {
     /** Decodes a stored event. */
     public E event(byte[] json) {
         return group.get().later().read(ReleaseTypes.EVENTS, types.event(), json);
+    }
+
+    /** The JSON of a stored event including the fields that are left out. */
+    public byte[] eventWithAllFields(byte[] json) {
+        return wholeEvents.encode(event(json));
+    }
+
+    /** Differs between two releases if their {@link WholeState} of a stored state may differ. */
+    public String layout() {
+        List<JsonType<?>> all = types.revisionsOf(ReleaseTypes.STATE);
+        return name + " " + all.size() + " " + ReleaseTypes.shapeOf(all.get(all.size() - 1)).id();
     }
 
     /**

@@ -1,8 +1,10 @@
 package io.ringfence.entity.internal;
 
 import io.ringfence.api.EventCodec;
+import io.ringfence.protocol.log.Content;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An event of one entity, as the log and the outboxes store it. The last event of a decision
@@ -55,6 +57,16 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value) {
                             parts.get(3));
                 }
             };
+
+    /** The id of the entity that made a decision. Without events, only an explained one has it. */
+    public static Optional<String> deciderOf(Content.Decided decided) {
+        if (!decided.events().isEmpty()) {
+            return Optional.of(CODEC.decode(decided.events().get(0).toByteArray()).id());
+        }
+        int slash = decided.commandType().indexOf('/');
+        if (slash >= 0) return Optional.of(decided.commandType().substring(slash + 1));
+        return decided.effects().fired().map(EntityIds::ownerOf);
+    }
 
     /** For an outbox, and for a deletion: neither needs the state. */
     public EntityEvent withoutValue() {

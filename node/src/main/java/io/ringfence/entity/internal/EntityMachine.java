@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,12 +37,13 @@ import java.util.stream.Collectors;
 public final class EntityMachine
         implements MachineOfKinds<EntityMap, Object, EntityEvent, EntityReply> {
     private final Kinds kinds;
-    private final boolean logsAllEvents;
+    private final BooleanSupplier logsAllEvents;
 
     /** The revision in which each kind's states are stored, if other nodes may lack the last. */
     private final Map<String, Integer> revisions;
 
-    private EntityMachine(Kinds kinds, boolean logsAllEvents, Map<String, Integer> revisions) {
+    private EntityMachine(
+            Kinds kinds, BooleanSupplier logsAllEvents, Map<String, Integer> revisions) {
         this.revisions = revisions;
         this.kinds = kinds;
         this.logsAllEvents = logsAllEvents;
@@ -49,7 +51,7 @@ public final class EntityMachine
 
     /** Throws {@link IllegalArgumentException} if the kinds cannot share a group. */
     public static EntityMachine of(List<? extends Entity<?, ?, ?, ?>> kinds) {
-        return new EntityMachine(Kinds.of(kinds), true, Map.of());
+        return new EntityMachine(Kinds.of(kinds), () -> true, Map.of());
     }
 
     /** Empty unless the state machine is that of a group of entities. */
@@ -58,10 +60,11 @@ public final class EntityMachine
     }
 
     /**
-     * An equal state machine for a node without an inspector, which alone reads the other events.
+     * An equal state machine that otherwise logs only published events. The others are only read by
+     * the inspector and by histories.
      */
-    public EntityMachine loggingOnlyPublishedEvents() {
-        return new EntityMachine(kinds, false, revisions);
+    public EntityMachine loggingAllEventsIf(BooleanSupplier wanted) {
+        return new EntityMachine(kinds, wanted, revisions);
     }
 
     public Kinds kinds() {
@@ -88,7 +91,7 @@ public final class EntityMachine
     }
 
     private LoadedEntity<?, ?, ?, ?> loaded(Kind<?, ?, ?, ?> kind, String id, EntityMap entities) {
-        return new LoadedEntity<>(kind, id, entities, logsAllEvents, revision(kind));
+        return new LoadedEntity<>(kind, id, entities, logsAllEvents.getAsBoolean(), revision(kind));
     }
 
     private int revision(Kind<?, ?, ?, ?> kind) {

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -32,6 +33,9 @@ import java.util.function.Supplier;
  * on this node. Thread-safe.
  */
 public final class GroupEffects {
+    /** Precedes the name of a table of states, which has a status like that of an outbox. */
+    public static final String TABLE = "table.";
+
     private record Failure(int count, String error, Optional<String> stopped) {}
 
     private record Call(String outbox, String subject, long startNanos, boolean slow) {
@@ -45,6 +49,7 @@ public final class GroupEffects {
     private final LongSupplier wallMillis;
     private final Supplier<EffectsLimits> limits;
     private final Set<String> handled = ConcurrentHashMap.newKeySet();
+    private final Map<String, Supplier<TableLag>> tables = new ConcurrentHashMap<>();
     private final Map<String, Failure> failures = new ConcurrentHashMap<>();
     private final Map<Object, Call> calls = new ConcurrentHashMap<>();
     private final Set<String> accepted = ConcurrentHashMap.newKeySet();
@@ -53,6 +58,7 @@ public final class GroupEffects {
     private final EffectsMetrics metrics;
     private volatile PendingEffects applied = PendingEffects.NONE;
     private volatile Collection<GroupEffects> partitions = List.of();
+    private volatile AtomicBoolean explained = new AtomicBoolean();
     private volatile boolean used;
     private volatile Index appliedIndex = Index.ZERO;
 
@@ -77,9 +83,22 @@ public final class GroupEffects {
         return limits.get();
     }
 
-    /** Takes a live view of this node's replicas of the same group's partitions. */
-    public void beside(Collection<GroupEffects> all) {
+    /**
+     * Takes a live view of this node's replicas of the same group's partitions, and their common
+     * value of {@link #explainsDecisions}.
+     */
+    public void beside(Collection<GroupEffects> all, AtomicBoolean explaining) {
         partitions = all;
+        explained = explaining;
+    }
+
+    /** Makes this node's leaders log all events and the types of commands, for a history. */
+    public void explainDecisions() {
+        explained.set(true);
+    }
+
+    public boolean explainsDecisions() {
+        return explained.get();
     }
 
     /** What the timers take in the one of those partitions that has the most. */
@@ -120,8 +139,15 @@ public final class GroupEffects {
         metrics.registerHandled(outbox);
     }
 
+    /** Like {@link #addHandler}, for a name that starts with {@link #TABLE}. */
+    public void addTable(String name, Supplier<TableLag> lag) {
+        tables.put(name, lag);
+        addHandler(name);
+    }
+
     public void removeHandler(String outbox) {
         handled.remove(outbox);
+        tables.remove(outbox);
     }
 
     /** Whether the replica has had a timer or a waiting event since this process started. */
@@ -266,6 +292,8 @@ public final class GroupEffects {
 
     OutboxStatus status(String outbox) {
         if (outbox.equals(Envelope.ALL_RECEIVERS)) return allReceivers();
+        Supplier<TableLag> table = tables.get(outbox);
+        if (table != null) return status(outbox, table.get());
         OutboxQueue queue = applied.outbox(outbox);
         Optional<Failure> failure = Optional.ofNullable(failures.get(outbox));
         Optional<String> error = failure.map(Failure::error);
@@ -281,11 +309,35 @@ public final class GroupEffects {
                 holds ? Optional.of(UpgradeText.held(queue, error)) : error,
                 queue.oldest().map(e -> e.id().position()),
                 failure.flatMap(Failure::stopped),
-                calls.values().stream()
-                        .filter(call -> call.outbox().equals(outbox))
-                        .map(Call::status)
-                        .max(Comparator.comparingLong(OutboxStatus.Call::ageMillis)),
+                oldestCall(outbox),
                 queue.deadLetters().size());
+    }
+
+    private OutboxStatus status(String table, TableLag known) {
+        Optional<Failure> failure = Optional.ofNullable(failures.get(table));
+        Optional<String> stopped = failure.flatMap(Failure::stopped);
+        TableLag lag = stopped.isPresent() ? TableLag.unknown(known.sinceMillis()) : known;
+        return new OutboxStatus(
+                table,
+                lag.entries(),
+                0,
+                lag.oldest(),
+                since(lag.sinceMillis()),
+                true,
+                failure.map(Failure::count).orElse(0),
+                failure.map(Failure::error),
+                Optional.empty(),
+                stopped,
+                oldestCall(table),
+                0,
+                lag.refilled());
+    }
+
+    private Optional<OutboxStatus.Call> oldestCall(String outbox) {
+        return calls.values().stream()
+                .filter(call -> call.outbox().equals(outbox))
+                .map(Call::status)
+                .max(Comparator.comparingLong(OutboxStatus.Call::ageMillis));
     }
 
     private long since(long millis) {

@@ -18,11 +18,13 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
 import io.ringfence.protocol.session.Sessions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The state of one group on one node that other threads may read. Each field has one writer: the
@@ -41,6 +43,7 @@ public final class PublishedState {
     private volatile Optional<View> replica = Optional.empty();
     private volatile AppliedSessions sessions = new AppliedSessions(Index.ZERO, Sessions.NONE, 0);
     private volatile Optional<AppliedState> state = Optional.empty();
+    private volatile boolean stateAwaited;
     private volatile Candidates candidates = Candidates.NONE;
     private volatile ServingState serving = new ServingState.NotServing("no leader is known yet");
     private volatile Optional<LeaderState> leader = Optional.empty();
@@ -102,6 +105,23 @@ public final class PublishedState {
 
     public void state(EntryId at, Object now) {
         state = Optional.ofNullable(now).map(any -> new AppliedState(at, now));
+        if (!stateAwaited) return;
+        synchronized (this) {
+            stateAwaited = false;
+            notifyAll();
+        }
+    }
+
+    /** Waits until the {@link #state()} has the entry at that index. Returns false on timeout. */
+    public synchronized boolean awaitState(Index at, Duration atMost) throws InterruptedException {
+        long endNanos = System.nanoTime() + atMost.toNanos();
+        while (true) {
+            stateAwaited = true;
+            if (state.filter(now -> !now.at().index().isBefore(at)).isPresent()) return true;
+            long leftNanos = endNanos - System.nanoTime();
+            if (leftNanos <= 0) return false;
+            TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+        }
     }
 
     /** The candidates that the replica has responded to. */

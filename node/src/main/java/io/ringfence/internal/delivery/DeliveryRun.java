@@ -101,7 +101,7 @@ public final class DeliveryRun {
     }
 
     /** Blocks until the request has its outcome. */
-    static Outcome<Payload> outcomeOf(CompletionStage<Outcome<Payload>> request)
+    public static Outcome<Payload> outcomeOf(CompletionStage<Outcome<Payload>> request)
             throws InterruptedException {
         try {
             return request.toCompletableFuture().get();

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Calls the handler of one outbox on another thread, so that the delivery can abandon a call that
  * does not return. Used by one thread at a time.
  */
-final class HandlerCalls {
+public final class HandlerCalls {
     private static final Logger LOG = LoggerFactory.getLogger(HandlerCalls.class);
     static final long CHECK_MILLIS = 100;
 
@@ -41,14 +41,14 @@ final class HandlerCalls {
     private OpenConnections connections;
 
     /** Asked repeatedly while a call is in flight. */
-    interface Waiting {
+    public interface Waiting {
         boolean isStillWanted() throws InterruptedException;
     }
 
     /** The call was abandoned because it is no longer wanted. */
-    static final class Unwanted extends Exception {}
+    public static final class Unwanted extends Exception {}
 
-    HandlerCalls(GroupContext shared, String outbox) {
+    public HandlerCalls(GroupContext shared, String outbox) {
         this.group = shared.group();
         this.outbox = outbox;
         this.effects = shared.effects();
@@ -59,7 +59,7 @@ final class HandlerCalls {
      * @param subject for the status and the log, such as {@code event 3/17.1}
      * @throws ExecutionException with what the handler threw, or with a timeout
      */
-    <T> T call(String subject, Callable<T> handler, Waiting waiting)
+    public <T> T call(String subject, Callable<T> handler, Waiting waiting)
             throws ExecutionException, InterruptedException, Unwanted {
         if (thread == null) start();
         long startNanos = System.nanoTime();
@@ -148,7 +148,7 @@ final class HandlerCalls {
     }
 
     /** Ends the thread. A later call starts another one. */
-    void close() {
+    public void close() {
         if (thread != null) thread.shutdownNow();
         thread = null;
     }

@@ -46,13 +46,13 @@ record EntityJson(EntityMachine machine) {
 
     /** Empty for an entry that changes nothing, if its leader's inspector was off. */
     private Optional<String> owner(Content.Decided decided) {
-        if (!decided.events().isEmpty()) return Optional.of(event(decided.events().get(0)).id());
-        int slash = decided.commandType().indexOf('/');
-        if (slash >= 0) return Optional.of(decided.commandType().substring(slash + 1));
         EntryEffects effects = decided.effects();
-        return effects.fired()
-                .or(() -> effects.scheduled().stream().findFirst().map(timer -> timer.key()))
-                .map(EntityIds::ownerOf)
+        return EntityEvent.deciderOf(decided)
+                .or(
+                        () ->
+                                effects.scheduled().stream()
+                                        .findFirst()
+                                        .map(timer -> EntityIds.ownerOf(timer.key())))
                 .or(() -> heldFor(effects));
     }
 

@@ -142,6 +142,7 @@ final class WireValues {
             each.lastError().ifPresent(outbox::setLastError);
             each.oldestPosition().ifPresent(outbox::setOldestPosition);
             each.stopped().ifPresent(outbox::setStopped);
+            each.refilled().ifPresent(outbox::setRefilled);
             each.call().ifPresent(c -> outbox.setCall(call(c.subject(), c.ageMillis(), c.slow())));
         }
         s.overdueTasks().forEach(t -> record.addOverdueTasks(call(t.name(), t.ageMillis(), true)));
@@ -183,7 +184,8 @@ final class WireValues {
                 r.hasOldestPosition() ? Optional.of(r.getOldestPosition()) : Optional.empty(),
                 optional(r.hasStopped(), r.getStopped()),
                 r.hasCall() ? Optional.of(call(r.getCall())) : Optional.empty(),
-                r.getDeadLetters());
+                r.getDeadLetters(),
+                r.hasRefilled() ? Optional.of(r.getRefilled()) : Optional.empty());
     }
 
     private static WireProto.SnapshotFailure record(SnapshotFailure failure) {

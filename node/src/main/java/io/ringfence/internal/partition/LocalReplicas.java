@@ -1,7 +1,6 @@
 package io.ringfence.internal.partition;
 
 import akka.actor.CoordinatedShutdown;
-import io.ringfence.GroupHandle;
 import io.ringfence.Registration;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
@@ -106,7 +105,7 @@ final class LocalReplicas<C, R> {
     }
 
     /** Registers something with each replica that runs now or later. */
-    Registration onEach(Function<GroupHandle<C, R>, Registration> registering) {
+    Registration onEach(Function<RunningReplica<C, R>, Registration> registering) {
         return tasks.add(registering);
     }
 
@@ -214,7 +213,7 @@ final class LocalReplicas<C, R> {
         forwarders.get(p).to(replica.actor());
         CourierTask courier =
                 new CourierTask(p, replica, to -> router.partition(to).requester(), gate, view);
-        tasks.started(replica.handle(), replica.runWhileLeading("messages", courier));
+        tasks.started(replica, replica.runWhileLeading("messages", courier));
     }
 
     private Set<ReplicaId> peers(int p) {
@@ -228,7 +227,7 @@ final class LocalReplicas<C, R> {
         RunningReplica<C, R> replica = running.remove(p);
         held[p] = as;
         forwarders.get(p).clear();
-        tasks.stopped(replica.handle());
+        tasks.stopped(replica);
         inFlight.run(
                 new Subject(p),
                 host.starter().stop(replica),

@@ -264,7 +264,7 @@ public final class NodePartitions<C, R> {
     }
 
     /** Registers something with each replica that runs now or later. */
-    public Registration onEachReplica(Function<GroupHandle<C, R>, Registration> registering) {
+    public Registration onEachReplica(Function<RunningReplica<C, R>, Registration> registering) {
         return replicas.onEach(registering);
     }
 

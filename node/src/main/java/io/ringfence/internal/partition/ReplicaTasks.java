@@ -1,23 +1,24 @@
 package io.ringfence.internal.partition;
 
-import io.ringfence.GroupHandle;
 import io.ringfence.Registration;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The outbox handlers that each replica of a node gets while it runs. Thread-safe. */
+/** The outbox handlers and tables that each replica of a node gets while it runs. Thread-safe. */
 final class ReplicaTasks<C, R> {
-    private final Map<Object, Function<GroupHandle<C, R>, Registration>> tasks =
+    private final Map<Object, Function<RunningReplica<C, R>, Registration>> tasks =
             new LinkedHashMap<>();
-    private final Map<GroupHandle<C, R>, Map<Object, Registration>> replicas = new HashMap<>();
+    private final Map<RunningReplica<C, R>, Map<Object, Registration>> replicas =
+            new IdentityHashMap<>();
 
-    synchronized Registration add(Function<GroupHandle<C, R>, Registration> registering) {
+    synchronized Registration add(Function<RunningReplica<C, R>, Registration> registering) {
         Object task = new Object();
         tasks.put(task, registering);
-        replicas.forEach((handle, own) -> own.put(task, registering.apply(handle)));
+        replicas.forEach((replica, own) -> own.put(task, registering.apply(replica)));
         return () -> remove(task);
     }
 
@@ -29,13 +30,13 @@ final class ReplicaTasks<C, R> {
     }
 
     /** The registration of the courier is closed together with those of the tasks. */
-    synchronized void started(GroupHandle<C, R> handle, Registration courier) {
+    synchronized void started(RunningReplica<C, R> replica, Registration courier) {
         Map<Object, Registration> own = new HashMap<>(Map.of(courier, courier));
-        tasks.forEach((task, registering) -> own.put(task, registering.apply(handle)));
-        replicas.put(handle, own);
+        tasks.forEach((task, registering) -> own.put(task, registering.apply(replica)));
+        replicas.put(replica, own);
     }
 
-    synchronized void stopped(GroupHandle<C, R> handle) {
-        replicas.remove(handle).values().forEach(Registration::close);
+    synchronized void stopped(RunningReplica<C, R> replica) {
+        replicas.remove(replica).values().forEach(Registration::close);
     }
 }

@@ -35,13 +35,15 @@ import java.util.function.Supplier;
  *
  * @param actor the parent of its actors
  * @param requester sends requests past the checks of the handle
+ * @param machine reads by the defaults that the group has stored
  */
 public record RunningReplica<C, R>(
         GroupContext shared,
         GroupHandle<C, R> handle,
         ActorRef<GroupActorMessage> actor,
         GroupActorMessage.Refs refs,
-        Requester<C, R> requester) {
+        Requester<C, R> requester,
+        StateMachine<?, C, R> machine) {
     /** Starts and stops the replicas of partitions. */
     public interface Starter {
         /**

@@ -121,7 +121,9 @@ public record EventDecider<S, C>(
         }
         EncodedDecision<S> decision =
                 limited(state, decide(inFormat, state, decoded, command, version), format);
-        boolean named = shared.groupSettings().inspector() && decoded != null;
+        boolean explained =
+                shared.groupSettings().inspector() || shared.effects().explainsDecisions();
+        boolean named = explained && decoded != null;
         return named ? decision.withCommandType(nameOf(decoded, decision)) : decision;
     }
 

@@ -263,7 +263,7 @@ class EntityMachineTest {
 
     @Test
     void withoutAnInspectorOnlyPublishedEventsAreLogged() {
-        EntityMachine lean = adapter.loggingOnlyPublishedEvents();
+        EntityMachine lean = adapter.loggingAllEventsIf(() -> false);
         notes.next = Decision.persistAll(List.of("x", "y"), 0);
         List<EntityEvent> events = lean.decide(entities, NOW, new Run("a")).events();
         entities = machine.fold(entities, events);

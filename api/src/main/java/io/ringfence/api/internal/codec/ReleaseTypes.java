@@ -106,6 +106,13 @@ public final class ReleaseTypes {
         return new ReleaseTypes(walk, retired, sent);
     }
 
+    /** The shape of one state. */
+    public static TypeShape shapeOf(JsonType<?> state) {
+        ShapeWalk walk = new ShapeWalk();
+        walk.add(STATE, state);
+        return new TypeShape(walk.graph().text());
+    }
+
     /** Whether the defaults that a group has stored can affect how this release reads. */
     public boolean hasDefaults() {
         return !walk.kotlinFields().isEmpty() || !initial.isEmpty();

@@ -1,4 +1,4 @@
-package io.ringfence.outbox;
+package io.ringfence.outbox.internal;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -17,15 +17,20 @@ import java.util.Set;
  * the methods that end a transaction. A cursor covers SQL text and unwrapped connections: a
  * rollback closes the cursor, and a commit evaluates its query, which fails.
  */
-final class HandlerTransaction implements InvocationHandler {
+public final class HandlerTransaction implements InvocationHandler {
     private static final String GUARD =
             "DECLARE ringfence_outbox_guard CURSOR WITH HOLD FOR SELECT ('the handler of an outbox"
                     + " must not commit' || left(random()::text, 0))::int";
     private static final String ADVICE =
-            ", so none of its events was written. To continue after an error, roll back to a"
+            ", so nothing was written. To continue after an error, roll back to a"
                     + " savepoint, or use ON CONFLICT";
     private static final String FAILED_TRANSACTION = "25P02";
     private static final String NO_SUCH_CURSOR = "34000";
+
+    /** Statements in a transaction that another party ends. */
+    public interface Work {
+        void on(Connection sql) throws SQLException;
+    }
 
     private final Connection connection;
     private volatile SQLException violation;
@@ -34,13 +39,11 @@ final class HandlerTransaction implements InvocationHandler {
         this.connection = connection;
     }
 
-    static <E> void run(
-            Connection sql, Outbox.SqlBatchHandler<E> handler, List<Published<E>> events)
-            throws SQLException {
+    public static void run(Connection sql, Work handler) throws SQLException {
         HandlerTransaction lent = new HandlerTransaction(sql);
         try (Statement guard = sql.createStatement()) {
             guard.execute(GUARD);
-            handler.handle(lent.proxy(), events);
+            handler.on(lent.proxy());
             if (lent.violation != null) throw lent.violation;
             closeGuard(guard);
         }

@@ -1,0 +1,104 @@
+package io.ringfence.internal.table;
+
+import io.ringfence.LeaderTask;
+import io.ringfence.Registration;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.entity.internal.Kind;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.internal.context.PublishedState;
+import io.ringfence.internal.context.TableLag;
+import io.ringfence.internal.delivery.LeaderTaskRunner;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.log.Log;
+import java.util.Optional;
+
+/** A table on one replica: it follows while this node leads, and reports its lag. Thread-safe. */
+public final class ReplicaTable {
+    /**
+     * @param position null until the database has been read
+     */
+    private record Known(EntryId token, long sinceMillis, TablePosition position) {}
+
+    private final GroupContext shared;
+    private volatile Known known = new Known(EntryId.ZERO, 0, null);
+
+    private ReplicaTable(GroupContext shared) {
+        this.shared = shared;
+    }
+
+    /**
+     * @param kind reads by the defaults that the replica's group has stored
+     */
+    public static <S> Registration start(
+            GroupContext shared,
+            Requester<?, ?> requester,
+            Partition partition,
+            TableDefinition<S> table,
+            Kind<S, ?, ?, ?> kind) {
+        ReplicaTable own = new ReplicaTable(shared);
+        String name = GroupEffects.TABLE + table.name();
+        if (table.history().isPresent()) shared.effects().explainDecisions();
+        shared.effects().addTable(name, own::lag);
+        LeaderTask task =
+                leadership -> {
+                    own.record(leadership, null);
+                    new TableFollower<>(
+                                    shared,
+                                    requester,
+                                    table,
+                                    kind,
+                                    partition,
+                                    leadership,
+                                    position -> own.record(leadership, position))
+                            .run();
+                };
+        Registration running =
+                LeaderTaskRunner.start(
+                        shared.group() + "-table-" + table.name(),
+                        task,
+                        shared.published(),
+                        shared.groupSettings().slowCall());
+        return () -> {
+            running.close();
+            shared.effects().removeHandler(name);
+        };
+    }
+
+    private void record(LeaderTask.Leadership leadership, TablePosition position) {
+        if (!leadership.isActive()) return;
+        long nowMillis = shared.published().timeMillis(shared.clock().moment());
+        known = new Known(leadership.token(), nowMillis, position);
+    }
+
+    private TableLag lag() {
+        PublishedState published = shared.published();
+        Optional<EntryId> fence = published.fence();
+        if (fence.isEmpty()) return TableLag.NONE;
+        Known now = known;
+        if (!now.token().equals(fence.get())) return TableLag.unknown(Long.MAX_VALUE);
+        if (now.position() == null) return TableLag.unknown(now.sinceMillis());
+        TablePosition position = now.position();
+        Index next = position.entry().index().next();
+        long entries = Math.max(0, published.applied().at().minus(position.entry().index()));
+        Log log = published.replica().orElseThrow().state().log();
+        long sinceMillis = Long.MAX_VALUE;
+        if (!next.isAfter(log.base().index())) sinceMillis = position.progress().stampMillis();
+        else if (entries > 0 && log.idAt(next).isPresent()) sinceMillis = log.stampAt(next);
+        if (position.refill() != null) {
+            return new TableLag(
+                    Math.max(1, entries),
+                    Optional.of(EntryId.ZERO),
+                    sinceMillis,
+                    Optional.of(position.refill().compared()));
+        }
+        EntryId oldest = log.idAt(next).orElse(new EntryId(position.entry().epoch(), next));
+        return new TableLag(
+                entries,
+                Optional.of(oldest).filter(any -> entries > 0),
+                sinceMillis,
+                Optional.empty());
+    }
+}

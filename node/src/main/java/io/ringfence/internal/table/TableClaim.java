@@ -1,0 +1,112 @@
+package io.ringfence.internal.table;
+
+import io.ringfence.internal.table.TablePosition.Progress;
+import io.ringfence.internal.table.TablePosition.Start;
+import io.ringfence.protocol.EntryId;
+import java.util.Collection;
+import java.util.Optional;
+
+/**
+ * Decides where a partition's leader continues in a table (ADR 0082). It is made from the replica's
+ * state before a transaction, so that the transaction holds no log.
+ *
+ * @param base the last entry that the log has dropped
+ * @param applied the last entry that the replica has applied
+ * @param origin the first entry of a restored or recovered group; otherwise {@code EntryId.ZERO}
+ * @param handedOver whether the group started from a frozen backup
+ * @param accepted whether an operator has accepted the position of another group
+ */
+record TableClaim(
+        String owner,
+        int partition,
+        int partitions,
+        String layout,
+        boolean history,
+        Progress base,
+        Progress applied,
+        EntryId origin,
+        boolean handedOver,
+        boolean accepted) {
+    /** Continuing would delete or replace the rows of another group. */
+    static final class Foreign extends RuntimeException {
+        /** The value of {@code OutboxStatus.stopped}. */
+        final String kind;
+
+        private Foreign(String kind, String message) {
+            super(message, null, false, false);
+            this.kind = kind;
+        }
+    }
+
+    /**
+     * @param gapSinceMillis present if the history lacks decisions up to the position: the time
+     *     from which they are missing, or 0 if the history starts here
+     */
+    record Resumed(TablePosition position, Optional<Long> gapSinceMillis) {}
+
+    /** The positions of a table that has none. */
+    TablePosition first(boolean isEmpty) {
+        Start start = isEmpty ? Start.EMPTY : Start.UNKNOWN;
+        return new TablePosition(null, start, partitions, "", false, Progress.NONE, null);
+    }
+
+    /** Whether {@link #resume} can take that position. */
+    boolean mayTake(TablePosition found) {
+        return found.partitions() == partitions
+                && (found.owner() == null || found.owner().equals(owner));
+    }
+
+    /** How this group takes over from the writer of those positions. Throws {@link Foreign}. */
+    Start takeOver(Collection<TablePosition> others) {
+        if (handedOver && others.stream().allMatch(this::endedWithTheBackup)) {
+            return Start.HANDED_OVER;
+        }
+        if (accepted) return Start.UNKNOWN;
+        throw foreign();
+    }
+
+    /** The base is the backup's last entry, until the new group takes a snapshot. */
+    private boolean endedWithTheBackup(TablePosition other) {
+        return other.progress().frozen()
+                && other.refill() == null
+                && other.entry().compareTo(origin) < 0
+                && other.progress().changedMillis() <= base.stampMillis();
+    }
+
+    Foreign foreign() {
+        if (origin.equals(EntryId.ZERO)) {
+            return new Foreign(
+                    "foreign",
+                    "the table was written by another group. Stop that group, or give it a database"
+                            + " of its own");
+        }
+        return new Foreign(
+                "restored",
+                "the table was written before this group was restored or recovered, or by the group"
+                        + " that it is a copy of. Give a copy a database of its own");
+    }
+
+    /** Takes a position that {@link #mayTake}, and starts a refill if the table needs one. */
+    Resumed resume(TablePosition found) {
+        TablePosition own =
+                new TablePosition(
+                        owner, null, partitions, layout, history, found.progress(), found.refill());
+        if (found.start() == Start.EMPTY) {
+            if (base.index() == 0) return new Resumed(own, Optional.empty());
+            return new Resumed(
+                    own.with(base, null).refilling(false, base.index(), 0), Optional.of(0L));
+        }
+        long sinceMillis = found.history() ? found.progress().stampMillis() : 0;
+        if (found.start() == Start.HANDED_OVER) {
+            own = own.with(Progress.at(origin, base.stampMillis()), Refill.CHECK);
+        }
+        if (!layout.equals(found.layout())) own = own.refilling(true, 0, 0);
+        if (found.start() == Start.UNKNOWN || own.progress().index() < base.index()) {
+            return new Resumed(
+                    own.with(applied, own.refill())
+                            .refilling(false, applied.index(), applied.stampMillis()),
+                    Optional.of(sinceMillis));
+        }
+        return new Resumed(own, found.history() ? Optional.empty() : Optional.of(0L));
+    }
+}

@@ -1,0 +1,323 @@
+package io.ringfence.internal.table;
+
+import io.ringfence.LeaderTask;
+import io.ringfence.api.Outcome;
+import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.client.Requester;
+import io.ringfence.entity.internal.Kind;
+import io.ringfence.fence.internal.FenceTable;
+import io.ringfence.fence.internal.SqlTimeouts;
+import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.internal.delivery.DeliveryRun;
+import io.ringfence.internal.delivery.HandlerCalls;
+import io.ringfence.outbox.internal.HandlerTransaction;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.effects.Backoff;
+import io.ringfence.protocol.effects.StateUnavailable;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one partition's rows of a table up to date during one epoch (ADR 0082). Each transaction
+ * locks the position, and writes nothing unless that is the expected one. So a leader that was
+ * replaced, or a database that was restored, never makes the rows disagree with the position.
+ */
+final class TableFollower<S> {
+    private static final Logger LOG = LoggerFactory.getLogger(TableFollower.class);
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
+
+    /** How often the history expires, and an idle table notices that its database was restored. */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The pauses after a transaction with and without decisions, in which entries gather. */
+    private static final long BUSY_PAUSE_MILLIS = 25;
+
+    private static final long QUIET_PAUSE_MILLIS = 100;
+
+    /** Longer pauses would lose decisions from the log after the database is back. */
+    private static final long RETRY_MILLIS_MAX = 1_000;
+
+    private static final int FAILURES_PER_WARNING = 60;
+
+    /** Beside live writes, the pages of a refill get one in this many parts of the time. */
+    private static final int REFILL_SHARE = 3;
+
+    private final GroupContext shared;
+    private final GroupEffects effects;
+    private final TableDefinition<S> table;
+    private final String name;
+    private final Partition partition;
+    private final String layout;
+    private final LeaderTask.Leadership leadership;
+    private final Consumer<TablePosition> written;
+    private final PartitionReader reader;
+    private final TablePositions positions;
+    private final TableRows<S> rows;
+    private final HandlerCalls calls;
+    private final DeliveryRun run;
+
+    /** What the database has; null if it has to be read. */
+    private TablePosition position;
+
+    private int failures;
+    private int entriesMax = Integer.MAX_VALUE;
+    private long checkNanos = System.nanoTime();
+    private long pageNanos = System.nanoTime();
+    private long indexOfLastPage;
+
+    /**
+     * @param written gets each position that the database is known to have
+     */
+    TableFollower(
+            GroupContext shared,
+            Requester<?, ?> requester,
+            TableDefinition<S> table,
+            Kind<S, ?, ?, ?> kind,
+            Partition partition,
+            LeaderTask.Leadership leadership,
+            Consumer<TablePosition> written) {
+        this.shared = shared;
+        this.effects = shared.effects();
+        this.table = table;
+        this.name = GroupEffects.TABLE + table.name();
+        this.partition = partition;
+        this.layout = kind.layout() + (table.handler().isPresent() ? " with a handler" : "");
+        this.leadership = leadership;
+        this.written = written;
+        this.reader = new PartitionReader(shared, partition, kind.name());
+        SqlTimeouts timeouts = new SqlTimeouts(shared.groupSettings().statementTimeout());
+        this.positions = new TablePositions(table, kind.name(), partition.number(), timeouts);
+        this.rows = new TableRows<>(table, kind);
+        this.calls = new HandlerCalls(shared, name);
+        this.run = new DeliveryRun(shared, requester, CONFIRM_TIMEOUT);
+    }
+
+    void run() throws InterruptedException {
+        try {
+            while (leadership.isActive()) step();
+        } finally {
+            calls.close();
+            effects.succeeded(name);
+        }
+    }
+
+    private void step() throws InterruptedException {
+        try {
+            if (position == null) open();
+            else if (System.nanoTime() - checkNanos >= 0) check();
+            else follow();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TableClaim.Foreign foreign) stop(foreign);
+            else failed(e.getCause());
+        } catch (StateUnavailable e) {
+            failed(e);
+        }
+    }
+
+    /** Creates what is missing, and reads the position. */
+    private void open() throws ExecutionException, InterruptedException {
+        EntryId token = leadership.token();
+        boolean history = table.history().isPresent();
+        TableClaim claim = reader.claim(token, layout, history, effects.isAccepted(name));
+        Optional<TablePosition> stored =
+                call(
+                        "its position",
+                        sql -> {
+                            positions.create(sql, rows);
+                            positions.prepare(sql, claim, rows);
+                            return lock(sql, claim.owner());
+                        });
+        if (stored.isEmpty()) return;
+        TablePosition found = stored.get();
+        if (!claim.mayTake(found) || (found.owner() != null && !reader.isOwn(token, found))) {
+            try {
+                found = TablePositions.released(claim, List.of(found));
+            } catch (TableClaim.Foreign e) {
+                throw new ExecutionException(e);
+            }
+        }
+        if (found.start() == TablePosition.Start.UNKNOWN && !isStillLeading()) return;
+        TableClaim.Resumed resumed = claim.resume(found);
+        TablePosition next = resumed.position();
+        if (!next.equals(stored.get())
+                && !replace(stored.get(), next, "its position", sql -> markGap(sql, resumed))) {
+            return;
+        }
+        if (next.refill() != null && !next.refill().equals(found.refill())) logRefill(found, next);
+        advanced(next);
+        // A handler's failure stays in the status until a batch is written.
+        if (effects.isAccepted(name) || isIdle()) succeeded();
+    }
+
+    private void markGap(Connection sql, TableClaim.Resumed resumed) throws SQLException {
+        if (table.history().isEmpty() || resumed.gapSinceMillis().isEmpty()) return;
+        long sinceMillis = resumed.gapSinceMillis().get();
+        String[] row = rows.history().gap(resumed.position(), partition.number(), sinceMillis);
+        rows.history().insert(sql, List.<String[]>of(row));
+    }
+
+    private void logRefill(TablePosition found, TablePosition next) {
+        if (found.start() == null && next.progress().index() > found.progress().index()) {
+            LOG.warn(
+                    "the table {} of group {} refills, because the log no longer has the entries"
+                            + " after {}. A history has a gap up to {}",
+                    table.name(),
+                    shared.group(),
+                    found.entry(),
+                    next.entry());
+        } else {
+            LOG.info("the table {} of group {} refills", table.name(), shared.group());
+        }
+    }
+
+    private Optional<TablePosition> lock(Connection sql, String owner) throws SQLException {
+        return positions.lock(sql, owner, leadership.epoch(), effects.nextAttempt());
+    }
+
+    /** Writes rows and their position together. Returns false if the position was another one. */
+    private boolean replace(
+            TablePosition from, TablePosition to, String subject, HandlerTransaction.Work work)
+            throws ExecutionException, InterruptedException {
+        boolean expected =
+                call(
+                        subject,
+                        sql -> {
+                            if (!lock(sql, to.owner()).equals(Optional.of(from))) return false;
+                            work.on(sql);
+                            if (!to.equals(from)) positions.write(sql, to);
+                            return true;
+                        });
+        if (!expected) position = null;
+        return expected;
+    }
+
+    private void check() throws ExecutionException, InterruptedException {
+        checkNanos = System.nanoTime() + CHECK_NANOS;
+        if (!replace(position, position, "its position", sql -> {})) return;
+        if (table.history().isEmpty() || partition.number() > 0) return;
+        long nowMillis = shared.published().timeMillis(shared.clock().moment());
+        int expired =
+                call("the expiry of its history", sql -> rows.history().expire(sql, nowMillis));
+        // New decisions get their turn between the batches.
+        if (expired > HistoryRows.EXPIRED_MAX / 2) {
+            checkNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(QUIET_PAUSE_MILLIS);
+        }
+    }
+
+    private boolean isIdle() {
+        return position.refill() == null
+                && !shared.published().applied().at().isAfter(position.entry().index());
+    }
+
+    private void follow() throws ExecutionException, InterruptedException {
+        Refill refill = position.refill();
+        long startNanos = System.nanoTime();
+        boolean pages = refill != null && startNanos - pageNanos >= 0;
+        if (!pages) {
+            long waitNanos = (refill == null ? checkNanos : pageNanos) - startNanos;
+            if (!shared.published()
+                    .awaitState(position.entry().index().next(), Duration.ofNanos(waitNanos))) {
+                return;
+            }
+        }
+        Optional<List<String>> page = pages ? Optional.of(List.of()) : Optional.empty();
+        if (pages && refill.sweeps()) {
+            page = Optional.of(call("its keys", sql -> rows.keysAfter(sql, refill.after())));
+        }
+        Batch batch = reader.read(leadership.token(), position, entriesMax, page).orElse(null);
+        if (batch == null) {
+            position = null;
+            return;
+        }
+        String subject = "the entries up to " + batch.to().entry();
+        if (!replace(batch.from(), batch.to(), subject, sql -> rows.write(sql, batch))) return;
+        entriesMax = (int) Math.min(2L * entriesMax, Integer.MAX_VALUE);
+        advanced(batch.to());
+        succeeded();
+        if (batch.behind()) return;
+        if (pages) afterPage(refill, System.nanoTime() - startNanos);
+        else pause(batch.decisions().isEmpty() ? QUIET_PAUSE_MILLIS : BUSY_PAUSE_MILLIS);
+    }
+
+    private void afterPage(Refill refill, long tookNanos) {
+        boolean live = position.progress().index() > indexOfLastPage;
+        indexOfLastPage = position.progress().index();
+        long restNanos = live ? tookNanos * (REFILL_SHARE * partition.count() - 1) : 0;
+        pageNanos = System.nanoTime() + Math.min(restNanos, CHECK_NANOS);
+        if (position.refill() != null) return;
+        LOG.info(
+                "the table {} of group {} is refilled, after about {} comparisons",
+                table.name(),
+                shared.group(),
+                refill.compared());
+    }
+
+    private void advanced(TablePosition to) {
+        position = to;
+        written.accept(to);
+    }
+
+    private <T> T call(String subject, FenceTable.Work<T> work)
+            throws ExecutionException, InterruptedException {
+        try {
+            return calls.call(subject, () -> positions.inTransaction(work), leadership::isActive);
+        } catch (HandlerCalls.Unwanted e) {
+            throw new InterruptedException("the epoch has ended");
+        }
+    }
+
+    /**
+     * A leader that was replaced would take its successor's position for another group's, and would
+     * refill a table without a position from an old state.
+     */
+    private boolean isStillLeading() throws InterruptedException {
+        boolean confirmed = DeliveryRun.outcomeOf(run.confirmEpoch()) instanceof Outcome.Done<?>;
+        if (!confirmed) pause(RETRY_MILLIS_MAX);
+        return confirmed && leadership.isActive();
+    }
+
+    /** Waits for an operator, or for the next check: the database may have been put right. */
+    private void stop(TableClaim.Foreign foreign) throws InterruptedException {
+        if (!isStillLeading()) return;
+        String why = foreign.getMessage() + ". To replace its rows by this group's entities";
+        run.stop(name, ++failures, why, foreign.kind);
+        Duration pause = Duration.ofMillis(Backoff.DEFAULT.millisAfter(failures));
+        effects.await(() -> effects.isAccepted(name), pause);
+    }
+
+    private void failed(Throwable cause) throws InterruptedException {
+        if (!leadership.isActive()) return;
+        position = null;
+        entriesMax = 1;
+        String why = FailureText.withClass(cause);
+        effects.failed(name, ++failures, why);
+        if (failures % FAILURES_PER_WARNING == 1) {
+            LOG.warn(
+                    "the table {} of group {} cannot be written, and is tried again: {}",
+                    table.name(),
+                    shared.group(),
+                    why.replaceAll("[\\p{Cc}\\v]", " "),
+                    failures == 1 ? cause : null);
+        }
+        pause(Math.min(Backoff.DEFAULT.millisAfter(failures), RETRY_MILLIS_MAX));
+    }
+
+    private void succeeded() {
+        failures = 0;
+        effects.succeeded(name);
+    }
+
+    private static void pause(long millis) throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(millis);
+    }
+}

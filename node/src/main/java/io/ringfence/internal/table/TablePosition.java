@@ -1,0 +1,73 @@
+package io.ringfence.internal.table;
+
+import io.ringfence.protocol.EntryId;
+
+/**
+ * How far a table has followed one partition. The database stores it as JSON, in the transaction
+ * that writes the rows, so the names of the components cannot change.
+ *
+ * @param owner the group that follows; null until a partition takes the position
+ * @param start how a partition takes the position; null afterwards
+ * @param layout what decides the content of a row, beside the stored state
+ * @param history whether the decisions up to here were written to the history
+ * @param refill null unless one is running
+ */
+record TablePosition(
+        String owner,
+        Start start,
+        int partitions,
+        String layout,
+        boolean history,
+        Progress progress,
+        Refill refill) {
+    /** What the table had when the positions of its partitions were created. */
+    enum Start {
+        /** No rows, so even the oldest entries of the log take none back in time. */
+        EMPTY,
+        /** The entities of the frozen backup from which the group started. */
+        HANDED_OVER,
+        UNKNOWN
+    }
+
+    /**
+     * The last entry that the table has.
+     *
+     * @param changedMillis the time of the last decision of the table's kind
+     * @param frozen whether the partition was frozen
+     */
+    record Progress(long epoch, long index, long stampMillis, long changedMillis, boolean frozen) {
+        static final Progress NONE = new Progress(0, 0, 0, 0, false);
+
+        /** Anything may have changed up to that entry. */
+        static Progress at(EntryId entry, long stampMillis) {
+            return new Progress(
+                    entry.epoch().value(), entry.index().value(), stampMillis, stampMillis, false);
+        }
+    }
+
+    EntryId entry() {
+        return EntryId.of(progress.epoch(), progress.index());
+    }
+
+    /** A position that waits for its partition. */
+    TablePosition released(Start how, int count) {
+        return new TablePosition(null, how, count, layout, history, progress, null);
+    }
+
+    TablePosition with(Progress next, Refill running) {
+        return new TablePosition(owner, start, partitions, layout, history, next, running);
+    }
+
+    /** See {@link Refill#and}. */
+    TablePosition refilling(boolean all, long missedIndex, long missedMillis) {
+        Refill running = refill == null ? Refill.CHECK : refill;
+        return with(progress, running.and(all, missedIndex, missedMillis));
+    }
+
+    /** Whether the table has the result of that entry, or a later one. */
+    boolean has(EntryId at) {
+        return owner != null
+                && entry().compareTo(at) >= 0
+                && (refill == null || at.index().value() > refill.missedIndex());
+    }
+}

@@ -1,0 +1,206 @@
+package io.ringfence.internal.table;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.fence.internal.FenceTable;
+import io.ringfence.fence.internal.RowLock;
+import io.ringfence.fence.internal.SqlTimeouts;
+import io.ringfence.internal.table.TablePosition.Start;
+import io.ringfence.protocol.EntryId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The stored positions of one table, which has a row here for each partition. */
+public final class TablePositions {
+    private static final String TABLE = "ringfence_table_position";
+    private static final String COLUMNS =
+            "name text PRIMARY KEY, table_name text NOT NULL, kind text NOT NULL, position jsonb"
+                    + " NOT NULL";
+    private static final String UNDEFINED_TABLE = "42P01";
+
+    /** "statetab" as a number. Only one transaction at a time creates tables or positions. */
+    private static final long LOCK = 0x7374617465746162L;
+
+    private static final long POLL_MILLIS_MAX = 50;
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    private final TableDefinition<?> table;
+    private final String kind;
+    private final String row;
+    private final FenceTable transactions;
+
+    TablePositions(TableDefinition<?> table, String kind, int partition, SqlTimeouts timeouts) {
+        this.table = table;
+        this.kind = kind;
+        this.row = row(table, partition);
+        this.transactions = transactions(table, timeouts);
+    }
+
+    private static FenceTable transactions(TableDefinition<?> table, SqlTimeouts timeouts) {
+        return new FenceTable(table.database(), TABLE, COLUMNS, "", timeouts);
+    }
+
+    private static String row(TableDefinition<?> table, int partition) {
+        return table.name() + "/" + partition;
+    }
+
+    /** Runs the work in a transaction, which is a framework's if the table has one. */
+    <T> T inTransaction(FenceTable.Work<T> work) throws SQLException {
+        if (table.transactions().isEmpty()) return transactions.durably(work);
+        return table.transactions()
+                .get()
+                .run(transactions.timeouts(), sql -> transactions.within(sql, work));
+    }
+
+    /** Creates the missing tables. A table of states that is new has no positions. */
+    void create(Connection sql, TableRows<?> rows) throws SQLException {
+        if (Sql.exists(sql, TABLE) && rows.exist(sql)) return;
+        serialize(sql);
+        if (!Sql.exists(sql, TABLE))
+            Sql.update(sql, "CREATE TABLE " + TABLE + " (" + COLUMNS + ")");
+        if (rows.createStates(sql)) deleteAll(sql);
+        if (rows.createHistory(sql)) {
+            Sql.update(
+                    sql,
+                    "UPDATE "
+                            + TABLE
+                            + " SET position = position || '{\"history\":false}' WHERE table_name ="
+                            + " ?",
+                    table.name());
+        }
+    }
+
+    private static void serialize(Connection sql) throws SQLException {
+        Sql.query(sql, found -> true, "SELECT pg_advisory_xact_lock(?)", LOCK);
+    }
+
+    private void deleteAll(Connection sql) throws SQLException {
+        Sql.update(sql, "DELETE FROM " + TABLE + " WHERE table_name = ?", table.name());
+    }
+
+    /**
+     * Locks this partition's position, and ends the session of a paused predecessor that holds it.
+     *
+     * @param epoch with {@code attempt}, higher for each later transaction of that owner
+     */
+    Optional<TablePosition> lock(Connection sql, String owner, long epoch, long attempt)
+            throws SQLException {
+        return new RowLock(transactions, row, row + owner, epoch, attempt)
+                .acquire(sql, locking -> read(locking, "name = ? FOR UPDATE", row)).stream()
+                        .findAny();
+    }
+
+    /**
+     * Gives each of the claim's partitions a position, unless another one has done so. Throws
+     * {@link TableClaim.Foreign}.
+     */
+    void prepare(Connection sql, TableClaim claim, TableRows<?> rows) throws SQLException {
+        if (fitting(sql, claim).isPresent()) return;
+        serialize(sql);
+        if (fitting(sql, claim).isPresent()) return;
+        List<TablePosition> all = read(sql, "table_name = ? ORDER BY name", table.name());
+        TablePosition first;
+        if (all.isEmpty()) {
+            first = claim.first(rows.isEmpty(sql));
+        } else {
+            first = released(claim, all);
+            // Only this partition's position was deleted.
+            if (all.get(0).partitions() == claim.partitions()) {
+                write(sql, row, first);
+                return;
+            }
+        }
+        deleteAll(sql);
+        for (int p = 0; p < claim.partitions(); p++) write(sql, row(table, p), first);
+    }
+
+    private Optional<TablePosition> fitting(Connection sql, TableClaim claim) throws SQLException {
+        return read(sql, "name = ?", row).stream()
+                .filter(found -> found.partitions() == claim.partitions())
+                .findAny();
+    }
+
+    /** Keeps the oldest progress, from which the history may have a gap. */
+    static TablePosition released(TableClaim claim, Collection<TablePosition> others) {
+        Start start = claim.takeOver(others);
+        return others.stream()
+                .min((a, b) -> Long.compare(a.progress().stampMillis(), b.progress().stampMillis()))
+                .orElseThrow()
+                .released(start, claim.partitions());
+    }
+
+    void write(Connection sql, TablePosition position) throws SQLException {
+        write(sql, row, position);
+    }
+
+    private void write(Connection sql, String name, TablePosition position) throws SQLException {
+        Sql.update(
+                sql,
+                "INSERT INTO "
+                        + TABLE
+                        + " VALUES (?, ?, ?, ?::jsonb) ON CONFLICT (name) DO UPDATE SET kind ="
+                        + " excluded.kind, position = excluded.position",
+                name,
+                table.name(),
+                kind,
+                JSON.valueToTree(position).toString());
+    }
+
+    private static List<TablePosition> read(Connection sql, String where, String value)
+            throws SQLException {
+        String query = "SELECT position FROM " + TABLE + " WHERE " + where;
+        return Sql.query(sql, found -> parse(found.getString(1)), query, value);
+    }
+
+    private static TablePosition parse(String json) throws SQLException {
+        try {
+            return JSON.readValue(json, TablePosition.class);
+        } catch (JsonProcessingException e) {
+            throw new SQLException("a row of " + TABLE + " is invalid: delete it", e);
+        }
+    }
+
+    /** See {@code StateTable.await}. */
+    public static boolean await(TableDefinition<?> table, String key, EntryId at, Duration within)
+            throws SQLException, InterruptedException {
+        Deadline end = Deadline.after(within);
+        long pauseMillis = 2;
+        while (!has(table, key, at, end)) {
+            if (end.isOver()) return false;
+            TimeUnit.MILLISECONDS.sleep(Math.min(pauseMillis, end.left().toMillis()));
+            pauseMillis = Math.min(2 * pauseMillis, POLL_MILLIS_MAX);
+        }
+        return true;
+    }
+
+    private static boolean has(TableDefinition<?> table, String key, EntryId at, Deadline end)
+            throws SQLException {
+        Sql.Row<Boolean> isReached =
+                found -> {
+                    TablePosition position = parse(found.getString(3));
+                    String id = EntityIds.of(found.getString(2), key);
+                    String own = row(table, Partition.of(id, position.partitions()));
+                    return found.getString(1).equals(own) && position.has(at);
+                };
+        String query = "SELECT name, kind, position FROM " + TABLE + " WHERE table_name = ?";
+        try {
+            return transactions(table, new SqlTimeouts(end.left().plusSeconds(1)))
+                    .reading(sql -> Sql.query(sql, isReached, query, table.name()))
+                    .contains(true);
+        } catch (SQLException e) {
+            // The first transaction of a new table may not have committed yet.
+            if (UNDEFINED_TABLE.equals(e.getSQLState())) return false;
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,416 @@
+package io.ringfence.table;
+
+import static io.ringfence.TestMember.TIMEOUT;
+import static io.ringfence.TestMember.done;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.Group;
+import io.ringfence.HostedPartitions;
+import io.ringfence.ReadModel;
+import io.ringfence.Registration;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.TestMember;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.Outcome;
+import io.ringfence.entities.Shop;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.EntityClient;
+import io.ringfence.outbox.OutboxStatus;
+import io.ringfence.protocol.EntryId;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tables of one node with two partitions, whose logs keep few entries after a snapshot. */
+@Tag("ci")
+class StateTableTest {
+    private static final Group<?, ?, ?> SHOP =
+            Group.of("shop", new Page(), new Shop.Stock()).withPartitions(2).withVoters("r1");
+    private static final Duration YEAR = Duration.ofDays(365);
+
+    /** The constructor of a state refuses this text, as that of a stricter release might. */
+    private static volatile String refused = "none";
+
+    @TempDir private static Path root;
+    private static ReadModel model;
+    private static ReplicaHost<?, ?> host;
+    private static HostedPartitions<?, ?> shop;
+    private static EntityClient<Text, Command, Boolean> pages;
+    private static StateTable<Text> all;
+
+    private final List<Registration> added = new ArrayList<>();
+
+    record Text(String text, int writes, BigDecimal price) {
+        Text {
+            if (refused.equals(text)) throw new IllegalArgumentException("a forbidden text");
+        }
+    }
+
+    sealed interface Command {
+        String page();
+    }
+
+    /** An empty text is rejected. */
+    record Write(String page, String text, BigDecimal price) implements Command {}
+
+    record Remind(String page) implements Command {}
+
+    record Remove(String page) implements Command {}
+
+    record Written(String text, BigDecimal price) {}
+
+    static final class Page implements Entity<Text, Command, Written, Boolean> {
+        @Override
+        public String name() {
+            return "page";
+        }
+
+        @Override
+        public String key(Command command) {
+            return command.page();
+        }
+
+        @Override
+        public Text empty() {
+            return new Text("", 0, null);
+        }
+
+        @Override
+        public Decision<Written, Boolean> decide(Text state, Context context, Command command) {
+            if (command instanceof Remove) return delete().reply(true);
+            if (!(command instanceof Write c)) {
+                return Decision.schedule("reminder", context.time()).reply(true);
+            }
+            if (c.text().isEmpty()) throw new IllegalArgumentException("no text");
+            return Decision.persist(new Written(c.text(), c.price()), true);
+        }
+
+        @Override
+        public Decision<Written, Boolean> onTimer(Text state, Context at, String key, String name) {
+            return Decision.persist(new Written("reminded", null), true);
+        }
+
+        @Override
+        public Text apply(Text state, Written event) {
+            return new Text(event.text(), state.writes() + 1, event.price());
+        }
+    }
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        model = new ReadModel(root.resolve("model"));
+        all = StateTable.of("pages", Page.class, model.source()).withHistory(YEAR);
+        String address = "127.0.0.1:" + TestPorts.free();
+        host =
+                ReplicaSetup.of(SHOP, root.resolve("r1"))
+                        .withOverrides(
+                                ConfigFactory.parseString("ringfence.snapshots.tail-size = 4 KiB")
+                                        .withFallback(TestSettings.PARTITIONS))
+                        .withNode("r1", address)
+                        .withSeeds(address)
+                        .withTable(SHOP, all)
+                        .start();
+        shop = host.partitioned(SHOP);
+        pages = host.entities(Page.class);
+    }
+
+    @AfterEach
+    void removeTables() {
+        added.forEach(Registration::close);
+    }
+
+    @AfterAll
+    static void stop() {
+        host.close();
+        model.close();
+    }
+
+    private Registration add(StateTable<?> table) {
+        added.add(shop.addTable(table));
+        return added.get(added.size() - 1);
+    }
+
+    private static StateTable<Text> table(String name) {
+        return StateTable.of(name, Page.class, model.source());
+    }
+
+    private static EntryId write(String page, String text) {
+        return submit(new Write(page, text, null), Map.of());
+    }
+
+    private static EntryId submit(Command command, Map<String, String> metadata) {
+        var outcome = pages.submit(command, metadata, TIMEOUT).toCompletableFuture().join();
+        return ((Outcome.Done<Boolean>) outcome).at();
+    }
+
+    private static void await(Runnable assertion) {
+        TestMember.await(host.system(), assertion);
+    }
+
+    private static List<OutboxStatus> statuses(String table) {
+        return shop.outboxes(TIMEOUT).toCompletableFuture().join().stream()
+                .flatMap(each -> each.orElseThrow().stream())
+                .filter(each -> each.name().equals("table." + table))
+                .toList();
+    }
+
+    private static void awaitCaughtUp(String table) {
+        await(() -> assertThat(statuses(table)).hasSize(2).allMatch(each -> each.events() == 0));
+    }
+
+    private static List<String> rows(String table) {
+        return model.strings("SELECT (key, state, unreadable) FROM " + table + " ORDER BY key");
+    }
+
+    private static List<String> history(String table, String key, String columns) {
+        String query = "SELECT concat_ws(' ', %s) FROM %s_history WHERE key = '%s' ORDER BY id";
+        return model.strings(query.formatted(columns, table, key));
+    }
+
+    /** Leaves the logs without an entry of a page. */
+    private static void compact() {
+        var stock = host.entities(Shop.Stock.class);
+        List<CompletionStage<Outcome<Long>>> writes =
+                IntStream.range(0, 200)
+                        .mapToObj(n -> stock.submit(new Shop.Stock.Add("a" + n, 1), TIMEOUT))
+                        .toList();
+        writes.forEach(TestMember::done);
+        awaitCaughtUp("pages");
+        List<Outcome<EntryId>> markers = shop.snapshot(TIMEOUT).toCompletableFuture().join();
+        for (int p = 0; p < markers.size(); p++) {
+            var replica =
+                    shop.current().orElseThrow().running(p).orElseThrow().shared().published();
+            EntryId marker = markers.get(p).orElseThrow();
+            await(
+                    () ->
+                            assertThat(replica.replica().orElseThrow().state().snapshot())
+                                    .hasValueSatisfying(
+                                            newest -> assertThat(newest.at()).isEqualTo(marker)));
+        }
+    }
+
+    @Test
+    void theHistoryExplainsEachDecision() throws Exception {
+        submit(new Write("story", "one", BigDecimal.TEN), Map.of("user", "ann"));
+        assertThat(pages.submit(new Write("story", "", null), TIMEOUT).toCompletableFuture().join())
+                .isInstanceOf(Outcome.Rejected.class);
+        submit(new Remind("story"), Map.of());
+        done(pages.await("story", TIMEOUT, state -> state.writes() == 2));
+        EntryId last = submit(new Remove("story"), Map.of());
+
+        assertThat(all.await("story", last, TIMEOUT)).isTrue();
+        assertThat(model.strings("SELECT key FROM pages WHERE key = 'story'")).isEmpty();
+        String columns =
+                "command, timer, metadata, events, rejection LIKE '%no text%', before->'writes',"
+                        + " '>', after->'writes', gap";
+        assertThat(history("pages", "story", columns))
+                .containsExactly(
+                        "Write {\"user\": \"ann\"} [{\"text\": \"one\", \"price\": 10}] > 1 f",
+                        "Write {} [] t 1 > 1 f",
+                        "Remind {} [] 1 > 1 f",
+                        "reminder {} [{\"text\": \"reminded\", \"price\": null}] 1 > 2 f",
+                        "Remove {} [] 2 > f");
+        assertThat(history("pages", "story", "entry")).endsWith(last.toString());
+        EntryId later = EntryId.of(last.epoch().value(), last.index().value() + 1_000_000);
+        assertThat(all.await("story", later, Duration.ZERO)).isFalse();
+        assertThat(table("absent").await("story", last, Duration.ZERO)).isFalse();
+    }
+
+    @Test
+    void aLaterTableFillsItselfAndItsHandlerGetsEachEntity() {
+        List<CompletionStage<Outcome<Boolean>>> writes =
+                IntStream.range(0, 2_500)
+                        .mapToObj(n -> pages.submit(new Write("p" + n, "old", null), TIMEOUT))
+                        .toList();
+        writes.forEach(TestMember::done);
+        compact();
+        Registration plain = add(table("later"));
+        write("p7", "new");
+        awaitCaughtUp("later");
+        awaitCaughtUp("pages");
+        assertThat(rows("later")).hasSizeGreaterThanOrEqualTo(2_500).isEqualTo(rows("pages"));
+        assertThat(model.strings("SELECT key FROM later WHERE changed_at IS NOT NULL"))
+                .containsExactly("p7");
+
+        plain.close();
+        model.execute("CREATE TABLE texts (page bytea PRIMARY KEY, size int)");
+        add(table("later").withHandler(StateTableTest::measure));
+        submit(new Remove("p8"), Map.of());
+        awaitCaughtUp("later");
+        assertThat(model.strings("SELECT count(*) FROM texts"))
+                .containsExactly(String.valueOf(rows("later").size()));
+    }
+
+    private static void measure(Connection sql, String key, Optional<Text> state)
+            throws SQLException {
+        String put = "INSERT INTO texts VALUES (?, 1) ON CONFLICT (page) DO UPDATE SET size = 1";
+        try (PreparedStatement statement =
+                sql.prepareStatement(
+                        state.isPresent() ? put : "DELETE FROM texts WHERE page = ?")) {
+            statement.setBytes(1, key.getBytes(StandardCharsets.UTF_8));
+            statement.executeUpdate();
+        }
+    }
+
+    @Test
+    void anOutageThatOutlastsTheLogIsMarkedAndItsDeletionsAreFound() {
+        add(table("gaps").withHistory(YEAR));
+        for (String key : List.of("changed", "deleted", "same")) write(key, "before");
+        awaitCaughtUp("gaps");
+        model.execute("ALTER TABLE gaps ADD CONSTRAINT outage CHECK (false) NOT VALID");
+        List<String> keys = IntStream.range(0, 8).mapToObj(n -> "created" + n).toList();
+        keys.forEach(key -> write(key, "during"));
+        write("changed", "during");
+        submit(new Remove("deleted"), Map.of());
+        await(
+                () ->
+                        assertThat(statuses("gaps"))
+                                .allMatch(each -> each.events() > 0 && each.ageMillis() > 0)
+                                .allMatch(each -> each.problem().orElse("").contains("outage")));
+        compact();
+        await(() -> assertThat(statuses("gaps")).allMatch(each -> each.refilled().isPresent()));
+        model.execute("ALTER TABLE gaps DROP CONSTRAINT outage");
+
+        awaitCaughtUp("gaps");
+        assertThat(statuses("gaps")).allMatch(each -> each.problem().isEmpty());
+        assertThat(rows("gaps")).isEqualTo(rows("pages"));
+        String columns = "command, before->>'text', '>', after->>'text', gap";
+        assertThat(history("gaps", "changed", columns)).endsWith("before > during t");
+        assertThat(history("gaps", "deleted", columns)).endsWith("before > t");
+        assertThat(history("gaps", "created0", columns)).containsExactly("> during t");
+        assertThat(history("gaps", "same", "command")).containsExactly("Write");
+        String marks = "SELECT DISTINCT metadata->>'partition' FROM gaps_history WHERE key IS NULL";
+        assertThat(model.strings(marks + " AND metadata->>'since' IS NOT NULL"))
+                .containsExactlyInAnyOrder("0", "1");
+    }
+
+    @Test
+    void noKeyOrValueStopsATable() {
+        List<String> keys = List.of("nul\0", "nul\uFFFF0", "😀", "\uFF5E", "'\"\\{,} NULL", "NULL");
+        for (String key : keys) {
+            submit(
+                    new Write(key, "a\0b \uD800 \\u0000", new BigDecimal("1e999999")),
+                    Map.of("\0", "\0"));
+        }
+        write("strict", "forbidden");
+        compact();
+        refused = "forbidden";
+        try {
+            List<String> handled = new CopyOnWriteArrayList<>();
+            add(table("user").withHandler((sql, key, state) -> handled.add(key)));
+            awaitCaughtUp("user");
+            assertThat(handled).containsAll(keys).doesNotContain("strict");
+            assertThat(
+                            model.strings(
+                                    "SELECT (key, state->>'text') FROM \"user\" WHERE unreadable"
+                                            + " LIKE '%a forbidden text%'"))
+                    .containsExactly("(strict,forbidden)");
+        } finally {
+            refused = "none";
+        }
+        String odd = "SELECT concat(state->>'text', state->>'price') FROM pages WHERE key = 'NULL'";
+        assertThat(model.strings(odd)).containsExactly("a\uFFFDb \uFFFD \\u00001E+999999");
+
+        // The sweep reads the keys in the database's order, which is not that of Java.
+        model.execute("INSERT INTO \"user\" VALUES ('😁', '{}'), ('\uFF5F', '{}')");
+        model.execute("DELETE FROM ringfence_table_position WHERE table_name = 'user'");
+        keys.forEach(key -> write(key, "plain"));
+        await(
+                () ->
+                        assertThat(rows("\"user\""))
+                                .isEqualTo(rows("pages"))
+                                .noneMatch(row -> row.contains("E+")));
+    }
+
+    @Test
+    void aTableOfAnotherGroupWaitsForAnOperator() {
+        Registration first = add(table("copied"));
+        awaitCaughtUp("copied");
+        first.close();
+        model.execute(
+                """
+                INSERT INTO copied VALUES ('theirs', '{}');
+                UPDATE ringfence_table_position SET position = position || '{"owner": "other"}'
+                WHERE table_name = 'copied'
+                """);
+        add(table("copied"));
+        await(
+                () ->
+                        assertThat(statuses("copied"))
+                                .extracting(OutboxStatus::stopped)
+                                .containsExactly(Optional.of("foreign"), Optional.of("foreign")));
+        assertThat(statuses("copied").get(0).problem().orElseThrow())
+                .contains("another group", "ringfence outbox accept table.copied");
+        assertThat(model.strings("SELECT key FROM copied")).contains("theirs");
+
+        shop.acceptPosition(Optional.of("table.copied"), TIMEOUT)
+                .toCompletableFuture()
+                .join()
+                .forEach(Outcome::orElseThrow);
+        awaitCaughtUp("copied");
+        awaitCaughtUp("pages");
+        assertThat(rows("copied")).isEqualTo(rows("pages"));
+    }
+
+    @Test
+    void theHistoryExpires() {
+        Registration first = add(table("brief").withHistory(Duration.ofDays(1)));
+        awaitCaughtUp("brief");
+        write("expiring", "old");
+        write("expiring", "new");
+        awaitCaughtUp("brief");
+        first.close();
+        model.execute(
+                "UPDATE brief_history SET time = time - interval '25 hours' WHERE after->>'text' ="
+                        + " 'old'");
+        add(table("brief").withHistory(Duration.ofDays(1)));
+        await(
+                () ->
+                        assertThat(history("brief", "expiring", "before->>'text', after->>'text'"))
+                                .containsExactly("old new"));
+    }
+
+    @Test
+    void mistakesAreNamed() {
+        assertThatThrownBy(() -> table("Orders; DROP")).hasMessageContaining("a-z 0-9 _");
+        assertThatThrownBy(() -> table("pages_history")).hasMessageContaining("not end with");
+        assertThatThrownBy(() -> all.withHistory(Duration.ZERO)).hasMessageContaining("1 second");
+        assertThatThrownBy(() -> add(all)).hasMessageContaining("table.pages already has");
+        assertThatThrownBy(() -> add(StateTable.of("orders", Shop.Order.class, model.source())))
+                .hasMessageContaining("is not a kind of the group shop");
+
+        add(table("events"));
+        await(
+                () ->
+                        assertThat(statuses("events"))
+                                .hasSize(2)
+                                .allMatch(
+                                        each ->
+                                                each.problem()
+                                                        .orElse("")
+                                                        .contains("another name")));
+    }
+}
