@@ -18,12 +18,18 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.entity.internal.Kind;
+import io.ringfence.entity.internal.Repair;
+import io.ringfence.entity.internal.WholeState;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.testkit.EntityChangeTable.Row;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -67,6 +73,17 @@ public final class EntityChangeGroup implements AutoCloseable {
         write(row.after(), "canary", PLAIN);
         write(row.before(), "earlier client", PLAIN);
         assertWaits(once(row.after().command("new", NEW)), row.name(), "ringfence activate");
+        if (row.inState()) {
+            assertWaits(once(importing(row.after(), NEW)), row.name(), "ringfence activate");
+        }
+    }
+
+    /** Imports the state as an export shows it. */
+    private static <S> Repair importing(TableKind<S, ?> entity, int state) {
+        Kind<S, ?, ?, ?> kind = Kind.of(entity);
+        String id = EntityIds.of(kind.name(), "imported");
+        byte[] stored = kind.states().write(id, entity.state(state), kind.states().last());
+        return new Repair.Import(id, WholeState.of(kind, id, stored).json(), true);
     }
 
     private void aRollbackRefusesOnlyWhatIsNew(Row row) {
@@ -88,6 +105,20 @@ public final class EntityChangeGroup implements AutoCloseable {
             await(() -> assertThat(delivered).contains(row.after().command(key, PLAIN)));
         }
         assertThat(delivered).contains(row.after().command("new", NEW));
+        for (int state : List.of(PLAIN, NEW)) {
+            done(
+                    once(importing(row.after(), state))
+                            .thenApply(outcome -> outcome.map(any -> true)));
+            SortedMap<String, ?> page = done(client(row.after()).scan("i", "", 2, WITHIN));
+            assertThat(page)
+                    .as(row.name())
+                    .isEqualTo(
+                            Map.of(
+                                    "idle",
+                                    row.after().state(PLAIN),
+                                    "imported",
+                                    row.after().state(state)));
+        }
     }
 
     /** Without a session, so that the rejection is not retried. */

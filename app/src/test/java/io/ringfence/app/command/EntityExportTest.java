@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.ringfence.CapturedLog;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -383,8 +385,7 @@ class EntityExportTest {
     @Test
     void mistakenCommandsSayWhatToDo() throws IOException {
         assertThat(failure(2, "export")).contains("export KIND");
-        assertThat(failure(2, "import", file("{\"key\":\"a\",\"value\":\"b\"}")))
-                .contains("import KIND");
+        assertThat(failure(2, "import", file(line("a", "b")))).contains("import KIND");
         assertThat(failure(1, "export", "cart")).contains("one of invoice, stock");
         assertThat(failure(1, "import", "cart", file(""))).contains("one of invoice, stock");
         assertThat(failure(1, "entity", "delete", "invoice", "first", "--digest", ""))
@@ -403,6 +404,16 @@ class EntityExportTest {
             assertThat(runAs(READER, line.toArray(String[]::new))).isOne();
             assertThat(terminal.err()).contains("'bob'", "use an admin token");
         }
+
+        CapturedLog audit = new CapturedLog("io.ringfence.http.Audit", Level.INFO);
+        try (audit) {
+            run("import", "invoice", file(line("t\\n", "x")));
+            run("entity", "delete", "invoice", "t\n");
+        }
+        assertThat(audit.lines())
+                .contains(
+                        "the token 'ann' imports entities of the kind invoice in the group shop",
+                        "the token 'ann' deletes the entity \"invoice/t\\n\" in the group shop");
     }
 
     /** Runs last, because it stops a node. */

@@ -200,9 +200,14 @@ class RepartitionTest {
                         own.withFallback(TestSettings.service("service")));
         try {
             var stock = RingfenceClient.get(service).entities("shop", new Stock());
+            var orders = RingfenceClient.get(service).entities("shop", new Order());
+            assertThat(done(orders.count("", TIMEOUT))).isEqualTo(ORDERS);
             done(stock.submit(new Stock.Add("a0", 0), TIMEOUT));
             seeds.add(0, "127.0.0.1:" + port);
             change(2);
+            List<Long> counted = new ArrayList<>();
+            await(() -> counted.add(done(orders.count("", TIMEOUT))));
+            assertThat(counted).containsExactly((long) ORDERS);
 
             for (int n = 0; n < ORDERS; n++) {
                 String article = "a" + n;

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * How many commands an import may have outstanding . Entries between its own show that others write
  * too. It then proceeds in rounds that take at most twice as long as a single command, and rests
- * between them. Not thread-safe.
+ * between them. Thread-safe.
  */
 final class ImportPace {
     /** Leaves room in the session, which the application on this node shares. */
@@ -23,6 +23,7 @@ final class ImportPace {
     private static final int LIVE_ENTRIES = 4;
 
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long YIELD_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** The newest index of the import in each partition; 0 before the first. */
@@ -44,23 +45,23 @@ final class ImportPace {
         this.yieldUntilNanos = nowNanos + SAMPLE_NANOS / 2;
     }
 
-    /** One of the import's commands has that entry. They may come in any order. */
-    void onEntry(int partition, long index, long nowNanos) {
+    /** One of the import's commands has that entry. */
+    synchronized void onEntry(int partition, long index, long nowNanos) {
         if (nowNanos - sampleStartNanos > SAMPLE_NANOS) {
             sampleStartNanos = nowNanos;
             otherEntries = 0;
         }
         if (newest[partition] > 0) otherEntries += Math.max(0, index - newest[partition]) - 1;
         newest[partition] = Math.max(newest[partition], index);
-        if (otherEntries >= LIVE_ENTRIES) yieldUntilNanos = nowNanos + SAMPLE_NANOS;
+        if (otherEntries >= LIVE_ENTRIES) yieldUntilNanos = nowNanos + YIELD_NANOS;
     }
 
-    boolean yields(long nowNanos) {
+    synchronized boolean yields(long nowNanos) {
         return yieldUntilNanos - nowNanos > 0;
     }
 
     /** The size of the next round. */
-    int round() {
+    synchronized int round() {
         return isProbe() ? 1 : round;
     }
 
@@ -69,7 +70,7 @@ final class ImportPace {
     }
 
     /** A round has ended. Returns how long to rest, in nanoseconds. */
-    long afterRound(long tookNanos) {
+    synchronized long afterRound(long tookNanos) {
         boolean probe = isProbe();
         rounds++;
         if (probe) {

@@ -111,11 +111,26 @@ public final class Importer {
                 while (ids.contains(command.id())) settleFirst();
                 if (failure.isPresent()) return;
                 int own = 1 + command.json().length() / COMMAND_CHARS;
-                var outcome = group.submit(command, metadata, deadline.left());
+                var outcome =
+                        group.submit(command, metadata, deadline.left())
+                                .thenApply(each -> noted(command, each));
                 sent.add(new Sent(command.id(), own, outcome.toCompletableFuture()));
                 ids.add(command.id());
                 weight += own;
             }
+        }
+
+        /**
+         * In the order of the outcomes, so that a retried command leaves no gap among the entries.
+         */
+        private Outcome<EntityReply> noted(Repair command, Outcome<EntityReply> outcome) {
+            if (outcome instanceof Outcome.Done<EntityReply> applied) {
+                pace.onEntry(
+                        Partition.of(command.id(), partitions),
+                        applied.at().index().value(),
+                        System.nanoTime());
+            }
+            return outcome;
         }
 
         private void settleAll() {
@@ -131,8 +146,7 @@ public final class Importer {
             if (outcome instanceof Outcome.Done<EntityReply> applied) {
                 done++;
                 if (((EntityReply.Repaired) applied.result()).changed()) changed++;
-                int partition = Partition.of(first.id(), partitions);
-                pace.onEntry(partition, applied.at().index().value(), System.nanoTime());
+
             } else {
                 failure = Optional.of(outcome);
             }

@@ -148,10 +148,6 @@ public final class KeyFiles {
         }
 
         private CommandFailure failure(CommandFailure cause) {
-            if (cause.getMessage().contains("/v1/registry") && EntityCalls.hasEntities(client())) {
-                return new CommandFailure(
-                        Exit.USAGE, "this group has entities: use import KIND [FILE]");
-            }
             String before = "; " + written() + " were imported before";
             return new CommandFailure(cause.exit(), cause.getMessage() + before);
         }
@@ -202,6 +198,9 @@ public final class KeyFiles {
             }
             try {
                 JsonNode json = StrictJson.read(line);
+                if (json.has("state") && !json.has(VALUE) && !json.has(BASE64)) {
+                    throw invalidLine(number, "it is an entity: use import KIND [FILE]");
+                }
                 boolean text = json.path(VALUE).isTextual();
                 if (json.path("key").isTextual() && text != json.has(BASE64)) {
                     byte[] value =

@@ -1,8 +1,10 @@
 package io.ringfence.app.command.internal;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
+import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.Deadline;
@@ -14,8 +16,7 @@ import java.time.Duration;
 /** The requests of one export or import, which outlast overload and failovers, and its progress. */
 public final class EntityCalls {
     private static final String PATH = "/v1/entities";
-    private static final int NOT_FOUND = 404;
-    private static final int FORBIDDEN = 403;
+    private static final int UNAUTHORIZED = 401;
 
     /** How long the work may make no progress, as during the snapshot of a large state. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
@@ -32,13 +33,16 @@ public final class EntityCalls {
         this.command = command;
     }
 
-    /** Whether the group has entities. A node of an earlier release denies it. */
+    /** False also for a node of an earlier release, and for a proxy that hides the route. */
     public static boolean hasEntities(NodeCalls client) {
-        HttpResponse response = client.sendUnchecked(client.request(PATH));
-        if (response.status() == NOT_FOUND) return false;
+        HttpRequest request = client.request(PATH);
+        Result result = client.outcomeOf(request);
+        HttpResponse response =
+                result.response().orElseGet(() -> client.requireServed(request, result));
+        if (response.status() == UNAUTHORIZED) NodeCalls.requireSuccess(response);
+        JsonNode body = Json.problem(response.body());
         // The request that follows names the right that it needs.
-        if (response.status() != FORBIDDEN) NodeCalls.requireSuccess(response);
-        return true;
+        return body.has("kinds") || body.has("missingRight");
     }
 
     /** For a command that only a group of entities can run. */
@@ -46,7 +50,7 @@ public final class EntityCalls {
         return new CommandFailure(
                 Exit.REJECTED,
                 "the group at this URL has no entities, or its node runs an earlier release of"
-                    + " Ringfence: add /groups/NAME to --url, or upgrade the node");
+                        + " Ringfence: add /groups/NAME to --url, or upgrade the node");
     }
 
     static HttpRequest request(String kind) {

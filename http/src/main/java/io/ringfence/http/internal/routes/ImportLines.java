@@ -122,7 +122,7 @@ final class ImportLines implements Iterator<Repair.Import> {
                     case "unreadable" ->
                             throw new IllegalArgumentException(
                                     "its state was unreadable when it was exported: correct the"
-                                        + " state, and remove the field unreadable");
+                                            + " state, and remove the field unreadable");
                     default -> throw malformed("it has the field " + ValueText.of(field));
                 }
             }
