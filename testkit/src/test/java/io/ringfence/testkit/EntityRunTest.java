@@ -36,8 +36,9 @@ class EntityRunTest {
 
     @Test
     void aScanPagesThroughThePrefixOfOneKind() {
-        for (String key : List.of("a", "t/1", "t/2", "t/3", "u"))
+        for (String key : List.of("a", "t/1", "t/2", "t/3", "u")) {
             shop.submit(Shop.Stock.class, new Shop.Stock.Add(key, 5));
+        }
         shop.submit(Order.class, new Order.Expire("t/0", 1_000));
 
         assertThat(shop.scan(Shop.Stock.class, "t/", "", 2)).containsOnlyKeys("t/1", "t/2");

@@ -15,8 +15,8 @@ import java.util.List;
  * {@code {"account":{"Open":{"name":"ann"}}}}. Queries of the adapter are in the field {@code @},
  * and an {@link Awaited} command is in {@code await:account}. Each replica encodes a state for each
  * write, so states are frames, which start with the byte 1. A reply that comes with a state is a
- * further frame, which earlier builds ignore. A {@link Repair} is frames in {@code import or
- * repair}, which is what an earlier build then reports as unknown.
+ * further frame, which earlier builds ignore. A {@link Repair} is in a field whose name an earlier
+ * build reports as an unknown kind.
  */
 final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> {
     private static final String QUERY = "@";

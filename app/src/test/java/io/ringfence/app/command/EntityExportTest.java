@@ -297,7 +297,8 @@ class EntityExportTest {
         String exported = run("export", "invoice", "e/");
         assertThat(exported)
                 .startsWith(
-                        "{\"key\":\"e/0\",\"state\":{\"customer\":\"\",\"number\":0,\"total\":null}}\n")
+                        "{\"key\":\"e/0\",\"state\":"
+                                + "{\"customer\":\"\",\"number\":0,\"total\":null}}\n")
                 .contains(":0.12345678901234567890100}", ":9223372036854775807,");
 
         assertThat(run("import", "invoice", file(exported.replace("\"e/", "\"f/"))))
@@ -330,8 +331,9 @@ class EntityExportTest {
                         ("\uFEFF" + text.formatted(0)).getBytes(UTF_8),
                         text.formatted(1).getBytes(UTF_16),
                         ("\uFEFF" + text.formatted(2)).getBytes(StandardCharsets.UTF_16LE));
-        for (byte[] each : files)
+        for (byte[] each : files) {
             assertThat(run("import", "invoice", file(each))).isEqualTo("imported 2 entities");
+        }
 
         assertThat(done(invoices.scan("7", "", 9, TIMEOUT)))
                 .containsOnlyKeys("70", "71", "72")

@@ -77,7 +77,9 @@ final class ImportPace {
             singleNanos =
                     singleNanos == 0
                             ? tookNanos
-                            : Math.max(0.8 * singleNanos, Math.min(1.1 * singleNanos, tookNanos));
+                            : Math.max(
+                                    0.8 * singleNanos,
+                                    Math.min(1.1 * singleNanos, (double) tookNanos));
             return 0;
         }
         int next = tookNanos <= 2 * singleNanos ? round + round / 8 : round - round / 4;

@@ -146,7 +146,6 @@ public final class Importer {
             if (outcome instanceof Outcome.Done<EntityReply> applied) {
                 done++;
                 if (((EntityReply.Repaired) applied.result()).changed()) changed++;
-
             } else {
                 failure = Optional.of(outcome);
             }

@@ -30,8 +30,9 @@ public record ScanPage(Kind<?, ?, ?, ?> kind, Scan scan, int bytesMax, int reply
         for (EntityRange.Item stored : range.items()) {
             int keyBytes = ITEM_BYTES + Frames.bytes(stored.key()).length;
             byte[] value = value(stored);
-            if (keyBytes + value.length > replyBytesMax)
+            if (keyBytes + value.length > replyBytesMax) {
                 value = tooLarge(stored.key(), value.length);
+            }
             bytes += keyBytes + value.length;
             if (bytes > bytesMax && !items.isEmpty()) return new Page(items, true);
             items.add(new Page.Item(stored.key(), value));

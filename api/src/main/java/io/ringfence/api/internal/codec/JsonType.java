@@ -309,34 +309,26 @@ public final class JsonType<T> {
      * @throws IllegalArgumentException if the bytes are not a valid value of this type
      */
     T read(byte[] bytes) {
-        return read(asDeclared(bytes), false);
+        return read(asDeclared(bytes), null);
     }
 
     /** Like {@link #read(byte[])} for what a person has written, so it cuts off no fraction. */
     public T readExactly(String json) {
-        @SuppressWarnings("unchecked") // a record of the declared type
-        T direct =
-                hasStoredInitialValues()
-                        ? null
-                        : (T) flat().read(json.getBytes(StandardCharsets.UTF_8));
-        if (direct != null) return direct;
-        ObjectReader by = reader().without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
-        return parsed(() -> by.readValue(json));
+        return read(
+                json.getBytes(StandardCharsets.UTF_8), DeserializationFeature.ACCEPT_FLOAT_AS_INT);
     }
 
     /** Like {@link #read(byte[])}, but skips the fields that only a later release knows. */
     T readKnownFields(byte[] bytes) {
-        return read(bytes, true);
+        return read(bytes, DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }
 
-    private T read(byte[] bytes, boolean skipping) {
+    /** The feature to turn off may be null. */
+    private T read(byte[] bytes, DeserializationFeature off) {
         @SuppressWarnings("unchecked") // a record of the declared type
         T direct = hasStoredInitialValues() ? null : (T) flat().read(bytes);
         if (direct != null) return direct;
-        ObjectReader by =
-                skipping
-                        ? reader().without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                        : reader();
+        ObjectReader by = off == null ? reader() : reader().without(off);
         String text = new String(bytes, StandardCharsets.UTF_8);
         if (text.indexOf(REPLACEMENT) >= 0 || RawSurrogates.isNeededFor(text)) {
             return read(by, new ByteArrayInputStream(bytes));

@@ -64,7 +64,8 @@ record KindScans<S>(Kind<S, ?, ?, ?> kind, MergedPages pages) {
 
     private static IllegalArgumentException cannotRead(String id, RuntimeException cause) {
         return new IllegalArgumentException(
-                "the scan cannot read the entity %s: continue after its key, or repair it with ringfence entity replace (%s)"
+                ("the scan cannot read the entity %s: continue after its key, or repair it with"
+                                + " ringfence entity replace (%s)")
                         .formatted(id, FailureText.part(cause)));
     }
 

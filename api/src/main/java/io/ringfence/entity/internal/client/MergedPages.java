@@ -87,8 +87,9 @@ public record MergedPages(
     }
 
     private boolean isTemporary(Outcome<Page> outcome) {
-        if (!(outcome instanceof Outcome.Rejected<Page> rejected) || stopped.getAsBoolean())
+        if (!(outcome instanceof Outcome.Rejected<Page> rejected) || stopped.getAsBoolean()) {
             return false;
+        }
         Rejection why = rejected.rejection();
         return why instanceof Rejection.NotServing
                 || (why instanceof Rejection.Overloaded && !why.awaitsUpgrade())
@@ -100,12 +101,14 @@ public record MergedPages(
         List<Page.Item> items = new ArrayList<>();
         String end = null;
         for (Outcome<EntityReply> outcome : outcomes) {
-            if (!(outcome instanceof Outcome.Done<EntityReply> done))
+            if (!(outcome instanceof Outcome.Done<EntityReply> done)) {
                 return Requester.notDone(outcome);
+            }
             Page own = (Page) done.result();
             items.addAll(own.items());
-            if (own.more() && (end == null || own.lastKey().compareTo(end) < 0))
+            if (own.more() && (end == null || own.lastKey().compareTo(end) < 0)) {
                 end = own.lastKey();
+            }
         }
         items.sort(Comparator.comparing(Page.Item::key));
         int size = Math.min(limit, items.size());

@@ -71,9 +71,10 @@ public final class KeyFiles {
         }
 
         private int exportEntities() {
-            if (first.isEmpty())
+            if (first.isEmpty()) {
                 throw new CommandFailure(
                         Exit.USAGE, "this group has entities: use export KIND [PREFIX]");
+            }
             EntityExport export = new EntityExport(this, first, prefix == null ? "" : prefix);
             return count ? export.count() : export.print();
         }
@@ -121,8 +122,9 @@ public final class KeyFiles {
         public Integer call() {
             boolean ofEntities = replace || entities != null;
             boolean mayBeKind = !file.equals(Input.STANDARD) && file.matches("[\\w-]+");
-            if (!mayBeKind && ofEntities)
+            if (!mayBeKind && ofEntities) {
                 throw new CommandFailure(Exit.USAGE, "name the kind first: import KIND [FILE]");
+            }
             if (mayBeKind && EntityCalls.hasEntities(client())) {
                 return new EntityImport(this, file, replace)
                         .from(entities == null ? Input.STANDARD : entities);

@@ -76,8 +76,9 @@ public final class EntityCommands {
 
         @Override
         public Integer call() {
-            if (state != null && file != null)
+            if (state != null && file != null) {
                 throw new CommandFailure(Exit.USAGE, "give either STATE or --file");
+            }
             byte[] json = state == null ? read() : state.getBytes(StandardCharsets.UTF_8);
             return send(
                     request("PUT").header("Content-Type", "application/json").body(json),

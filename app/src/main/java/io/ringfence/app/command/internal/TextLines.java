@@ -63,8 +63,9 @@ final class TextLines implements AutoCloseable {
             if (afterReturn && buffer[position] == '\n') position++;
             afterReturn = false;
             int start = position;
-            while (position < end && buffer[position] != '\n' && buffer[position] != '\r')
+            while (position < end && buffer[position] != '\n' && buffer[position] != '\r') {
                 position++;
+            }
             line.append(buffer, start, position - start);
             if (line.length() > LINE_BYTES_MAX) throw tooLong();
             if (position < end) {
@@ -84,7 +85,8 @@ final class TextLines implements AutoCloseable {
     private CommandFailure tooLong() {
         return new CommandFailure(
                 Exit.USAGE,
-                "line %d has more than %,d bytes: put one entity on each line; jq -c '.[]' converts an array"
+                ("line %d has more than %,d bytes: put one entity on each line; jq -c '.[]'"
+                                + " converts an array")
                         .formatted(number, LINE_BYTES_MAX));
     }
 

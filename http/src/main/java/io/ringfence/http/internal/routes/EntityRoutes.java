@@ -230,8 +230,9 @@ public final class EntityRoutes {
                         .or(() -> lines.problemAfter(result.done()).map(Problem::badRequest));
         if (problem.isEmpty()) return Json.response(200, counts);
         Problem counted = problem.get();
-        for (var count : counts.entrySet())
+        for (var count : counts.entrySet()) {
             counted = counted.with(count.getKey(), count.getValue());
+        }
         return counted.response();
     }
 }

@@ -127,8 +127,9 @@ final class ImportLines implements Iterator<Repair.Import> {
                 }
             }
             if (json.nextToken() != null) throw malformed("it has more than one object");
-            if (key == null || state == null)
+            if (key == null || state == null) {
                 throw malformed("it has no " + (key == null ? "key" : "state"));
+            }
             kind.states().parse(state);
             return new Repair.Import(EntityIds.of(kind.name(), key), state, replaces);
         } catch (JsonEOFException e) {
@@ -140,8 +141,9 @@ final class ImportLines implements Iterator<Repair.Import> {
 
     /** Databases export an id as a number. */
     private static String key(JsonParser json) throws IOException {
-        if (json.hasToken(JsonToken.VALUE_STRING) || json.hasToken(JsonToken.VALUE_NUMBER_INT))
+        if (json.hasToken(JsonToken.VALUE_STRING) || json.hasToken(JsonToken.VALUE_NUMBER_INT)) {
             return json.getText();
+        }
         throw malformed("its key is not a text");
     }
 
