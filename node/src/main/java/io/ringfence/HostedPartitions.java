@@ -28,6 +28,7 @@ import io.ringfence.internal.calls.PartitionCalls;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.context.HostSetup;
+import io.ringfence.internal.calls.Purge;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.RunningReplica;
@@ -290,6 +291,19 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     public CompletionStage<List<Outcome<EntryId>>> snapshot(Duration within) {
         Deadline end = Deadline.after(within);
         return each(end, (node, p) -> node.mark(p, end.left()));
+    }
+
+    /**
+     * Removes what the nodes still store of deleted or replaced data: log entries, snapshots,
+     * changes for watches, remembered replies, and the free pages and WAL of embedded databases. It
+     * covers what was done before the call, needs all nodes, and can be repeated. Allow it minutes.
+     *
+     * <p>The result has a sentence for each place that may still have such data, such as a dead
+     * letter or a history. After {@code Unknown} the purge is incomplete. Never completes
+     * exceptionally.
+     */
+    public CompletionStage<Outcome<List<String>>> purge(Duration within) {
+        return table.delivered(Purge.start(this, within).outcome());
     }
 
     /**

@@ -18,6 +18,7 @@ import io.ringfence.app.command.data.PutCommand;
 import io.ringfence.app.command.data.TransactionCommand;
 import io.ringfence.app.command.data.WatchCommand;
 import io.ringfence.app.command.internal.EntityCommands;
+import io.ringfence.app.command.internal.PurgeCommand;
 import io.ringfence.app.command.local.DemoCommand;
 import io.ringfence.app.command.local.EmptyReplicaCommand;
 import io.ringfence.app.command.local.JournalCommand;
@@ -63,6 +64,7 @@ final class CommandTree {
                     Map.entry("status", StatusCommand.class),
                     Map.entry("health", GroupCommands.Health.class),
                     Map.entry("snapshot", GroupCommands.Snapshot.class),
+                    Map.entry("purge", PurgeCommand.class),
                     Map.entry("activate", GroupCommands.Activate.class),
                     Map.entry("backup", BackupCommand.class),
                     Map.entry("restore", RecoveryCommands.Restore.class),

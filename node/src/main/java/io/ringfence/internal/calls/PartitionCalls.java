@@ -1,5 +1,6 @@
 package io.ringfence.internal.calls;
 
+import akka.actor.typed.DispatcherSelector;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -25,7 +26,16 @@ import java.util.concurrent.TimeoutException;
  */
 public final class PartitionCalls {
     /** A record with the parameters of an operation whose response is an {@code A}. */
-    interface Call<A> {
+    interface Parameters<A> {}
+
+    /** An operation on a node, whichever replicas it has. */
+    interface NodeCall<A> extends Parameters<A> {
+        /** May block. The message of a failure is the reason that the caller gets. */
+        A serve(NodePartitions<?, ?> node);
+    }
+
+    /** An operation on the replica of a partition. */
+    interface Call<A> extends Parameters<A> {
         /** Must not block. The message of a failure is the reason that the caller gets. */
         CompletionStage<A> serve(RunningReplica<?, ?> replica);
     }
@@ -39,12 +49,20 @@ public final class PartitionCalls {
     /** Lets the other node report its own timeout, which says more than no response. */
     static final Duration GRACE = Duration.ofSeconds(1);
 
-    private static final Map<Class<? extends Call<?>>, String> OPERATIONS =
+    private static final Map<Class<? extends Parameters<?>>, String> OPERATIONS =
             Map.of(
-                    OperatorCall.class, "operate",
-                    PartitionsInspector.Request.class, "inspect",
-                    Freezing.class, "freeze",
-                    LeaderTransfers.Request.class, "transfer");
+                    OperatorCall.class,
+                    "operate",
+                    PartitionsInspector.Request.class,
+                    "inspect",
+                    Freezing.class,
+                    "freeze",
+                    PurgeCheck.class,
+                    "check-purge",
+                    PurgeScrub.class,
+                    "scrub",
+                    LeaderTransfers.Request.class,
+                    "transfer");
 
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -67,7 +85,16 @@ public final class PartitionCalls {
 
     /** Asks the node that leads the partition, or else another one that has a replica. */
     <A> CompletionStage<Answer<A>> call(int p, Call<A> call, Class<A> type, Duration within) {
-        String node = nodeFor(p).orElse("");
+        return call(nodeFor(p).orElse(""), p, call, type, within);
+    }
+
+    <A> CompletionStage<Answer<A>> call(
+            String node, NodeCall<A> call, Class<A> type, Duration within) {
+        return call(node, 0, call, type, within);
+    }
+
+    private <A> CompletionStage<Answer<A>> call(
+            String node, int p, Parameters<A> call, Class<A> type, Duration within) {
         return send(node, request(p, call), within)
                 .toCompletableFuture()
                 .orTimeout(within.toMillis(), TimeUnit.MILLISECONDS)
@@ -98,15 +125,22 @@ public final class PartitionCalls {
     }
 
     private CompletionStage<JsonNode> run(JsonNode request) {
-        Optional<Call<?>> call = callOf(request);
-        if (call.isEmpty()) return refused(host.here() + " runs an earlier release");
+        Parameters<?> parameters = callOf(request).orElse(null);
+        if (parameters instanceof NodeCall<?> call) {
+            return CompletableFuture.supplyAsync(
+                    () -> response(call.serve(partitions)),
+                    host.system().dispatchers().lookup(DispatcherSelector.blocking()));
+        }
+        if (!(parameters instanceof Call<?> call)) {
+            return refused(host.here() + " runs an earlier release");
+        }
         return partitions
                 .running(request.path("partition").asInt())
-                .map(replica -> call.get().serve(replica).thenApply(PartitionCalls::response))
+                .map(replica -> call.serve(replica).thenApply(PartitionCalls::response))
                 .orElseGet(() -> refused(host.here() + " no longer runs a replica"));
     }
 
-    static JsonNode request(int partition, Call<?> call) {
+    static JsonNode request(int partition, Parameters<?> call) {
         return JSON.createObjectNode()
                 .put("partition", partition)
                 .put("operation", OPERATIONS.get(call.getClass()))
@@ -114,7 +148,7 @@ public final class PartitionCalls {
     }
 
     /** Empty for an operation of a later release. */
-    static Optional<Call<?>> callOf(JsonNode request) {
+    static Optional<Parameters<?>> callOf(JsonNode request) {
         return OPERATIONS.keySet().stream()
                 .filter(type -> OPERATIONS.get(type).equals(request.path("operation").asText()))
                 .findAny()

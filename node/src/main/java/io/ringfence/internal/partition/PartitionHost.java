@@ -38,7 +38,7 @@ public record PartitionHost<C, R>(
         return table.shared().replica().name();
     }
 
-    String nameOf(int partition) {
+    public String nameOf(int partition) {
         return Partition.name(group(), partition);
     }
 }

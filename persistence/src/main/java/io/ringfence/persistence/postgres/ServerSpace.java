@@ -32,7 +32,7 @@ public record ServerSpace(Database database, Path directory, long walBytesMax) {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** A replica's write waits for a lock for one second. */
-    private static final String BRIEFLY = "SET statement_timeout = 800";
+    static final String BRIEFLY = "SET statement_timeout = 800";
 
     private static final String SIZES =
             "SELECT pg_total_relation_size('event_journal'), pg_total_relation_size('snapshot')";

@@ -37,6 +37,22 @@ public record ReplicaRows(Database database) {
 
     private static final int DELETE_PARAMETERS = 4;
 
+    private static final String OLDER =
+            """
+            SELECT ((SELECT count(*) FROM event_journal
+                     WHERE persistence_id = id AND sequence_number < event)
+                  + (SELECT count(*) FROM snapshot
+                     WHERE persistence_id = id AND sequence_number < event)
+                  + (SELECT count(*) FROM ringfence_chunk
+                     WHERE persistence_id = id AND log_index < entry))::text
+            FROM unnest(?, ?, ?) WITH ORDINALITY AS bound(id, event, entry, place) ORDER BY place
+            """;
+
+    /**
+     * The number of a replica's first event, and the index of its first snapshot, that may stay.
+     */
+    public record Bound(String persistenceId, long event, long entry) {}
+
     /**
      * Those of the persistence ids that have any row.
      *
@@ -49,6 +65,26 @@ public record ReplicaRows(Database database) {
             return Set.copyOf(texts(query));
         } catch (SQLException e) {
             throw new ChunkFailure.Unavailable("looking for replicas: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * The number of rows before each bound.
+     *
+     * @throws ChunkFailure.Unavailable if the database does not respond
+     */
+    public List<Long> before(List<Bound> bounds) {
+        try (Connection connection = database.connect(TIMEOUT);
+                PreparedStatement query = connection.prepareStatement(OLDER)) {
+            Object[] ids = bounds.stream().map(Bound::persistenceId).toArray();
+            Object[] events = bounds.stream().map(Bound::event).toArray();
+            Object[] entries = bounds.stream().map(Bound::entry).toArray();
+            query.setArray(1, connection.createArrayOf("varchar", ids));
+            query.setArray(2, connection.createArrayOf("bigint", events));
+            query.setArray(3, connection.createArrayOf("bigint", entries));
+            return texts(query).stream().map(Long::valueOf).toList();
+        } catch (SQLException e) {
+            throw new ChunkFailure.Unavailable("counting old rows: " + e.getMessage(), e);
         }
     }
 

@@ -37,6 +37,15 @@ public record EntityDirectory(Path path) {
         }
     }
 
+    /** Whether it has the file of a snapshot before that index. Blocks. */
+    public boolean hasFileBefore(long index) {
+        String[] names = path.toFile().list();
+        return names != null
+                && Stream.of(names)
+                        .map(name -> name.split("-", 2)[0])
+                        .anyMatch(at -> at.matches("\\d{1,18}") && Long.parseLong(at) < index);
+    }
+
     /** Deletes the directory, if it exists. The replica must have stopped. */
     public void delete() {
         if (!Files.isDirectory(path)) return;

@@ -1,0 +1,102 @@
+package io.ringfence.internal.calls;
+
+import io.ringfence.api.internal.client.Callbacks;
+import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.internal.partition.NodePartitions;
+import io.ringfence.internal.partition.PartitionsView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** How the thread of a {@link Purge} waits: until its deadline, and only while all nodes are up. */
+final class PurgeWaits {
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final int NAMED_MAX = 3;
+
+    /** Ends a purge. The message is the reason. */
+    static final class Failure extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Failure(String reason) {
+            super(reason);
+        }
+    }
+
+    private final Supplier<Optional<PartitionCalls>> current;
+    private final Deadline end;
+    private volatile String awaited = "all replicas";
+    private volatile boolean cancelled;
+
+    PurgeWaits(Supplier<Optional<PartitionCalls>> current, Deadline end) {
+        this.current = current;
+        this.end = end;
+    }
+
+    PartitionCalls calls() {
+        return current.get().orElseThrow(() -> new Failure("this node is starting or stopping"));
+    }
+
+    NodePartitions<?, ?> partitions() {
+        return calls().partitions();
+    }
+
+    /** All nodes of the group. One without a replica may have had one. */
+    List<String> nodes() {
+        PartitionsView view = partitions().view();
+        if (view.table().rows().isEmpty()) throw new Failure("the group has not started yet");
+        List<String> all = List.copyOf(view.table().nodes().keySet());
+        List<String> down = all.stream().filter(node -> !view.up().contains(node)).toList();
+        if (down.isEmpty()) return all;
+        throw new Failure(
+                "a node that is down keeps its data: start or remove " + String.join(", ", down));
+    }
+
+    /** Thread-safe. */
+    String progress() {
+        return "waiting for " + awaited;
+    }
+
+    /** Thread-safe. */
+    void cancel() {
+        cancelled = true;
+    }
+
+    void show(String what) {
+        awaited = what;
+    }
+
+    /** Polls until nothing is missing. */
+    void until(Supplier<List<String>> missing) {
+        for (List<String> left = missing.get(); !left.isEmpty(); left = missing.get()) {
+            int named = Math.min(left.size(), NAMED_MAX);
+            String more = left.size() > named ? "; and " + (left.size() - named) + " more" : "";
+            show(String.join("; ", left.subList(0, named)) + more);
+            pause(POLL);
+        }
+    }
+
+    void pause(Duration time) {
+        get(Callbacks.after(time));
+    }
+
+    <T> T get(CompletionStage<T> stage) {
+        if (cancelled) throw new Failure("it was cancelled");
+        try {
+            if (end.isOver()) throw new TimeoutException();
+            return stage.toCompletableFuture().get(end.left().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw new Failure(
+                    "after %d s it was still %s".formatted(end.timeout().toSeconds(), progress()));
+        } catch (ExecutionException e) {
+            throw new Failure(e.getCause().toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Failure("it was interrupted");
+        }
+    }
+}
