@@ -1,0 +1,335 @@
+package io.ringfence.app.command;
+
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import io.ringfence.PartitionStatus;
+import static io.ringfence.TestMember.TIMEOUT;
+import static io.ringfence.TestMember.done;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.ringfence.Group;
+import io.ringfence.ReadModel;
+import io.ringfence.ReplicaHost;
+import io.ringfence.ReplicaSetup;
+import io.ringfence.TestMember;
+import io.ringfence.TestPorts;
+import io.ringfence.TestSettings;
+import io.ringfence.api.Change;
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.api.Outcome;
+import io.ringfence.app.command.support.Exit;
+import io.ringfence.entity.Entity;
+import io.ringfence.entity.EntityClient;
+import io.ringfence.http.HttpListening;
+import io.ringfence.http.OperatorHttp;
+import io.ringfence.http.Token;
+import io.ringfence.persistence.Journal;
+import io.ringfence.protocol.EntryId;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Erases an entity on three nodes with embedded databases, and searches for what is left of it. */
+@Tag("ci")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ErasureTest {
+    /** Nothing repeats in it, so a compressor has to copy it. */
+    private static final String SECRET = "QZJXKVWYFGHBMPUDLNRT";
+
+    /** PostgreSQL's compression puts a control byte after that many, and TOAST splits values. */
+    private static final int FRAGMENT_BYTES = 8;
+
+    private static final Group<?, ?, ?> SHOP =
+            Group.of("shop", new Customer()).withPartitions(2).withVoters("r1", "r2", "r3");
+
+    private static final List<ReplicaHost<?, ?>> HOSTS = new ArrayList<>();
+    private static final List<OperatorHttp> SERVERS = new ArrayList<>();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    @TempDir private static Path root;
+    private static ReadModel reports;
+
+    private final Terminal terminal = new Terminal();
+
+    public static final class Customer implements Entity<String, Customer.Command, String, String> {
+        public enum Action {
+            NAME,
+            MAIL,
+            FAIL,
+            DELETE
+        }
+
+        public record Command(Action action, String id, String text) {}
+
+        @Override
+        public String name() {
+            return "customer";
+        }
+
+        @Override
+        public String key(Command command) {
+            return command.id();
+        }
+
+        @Override
+        public String empty() {
+            return "";
+        }
+
+        @Override
+        public Decision<String, String> decide(String state, Context context, Command c) {
+            return switch (c.action()) {
+                case NAME -> Decision.persist(c.text(), c.text());
+                case MAIL -> Decision.publish("mails").persist(c.text(), "");
+                case FAIL -> throw new IllegalArgumentException("refused for " + state);
+                case DELETE -> delete().reply("");
+            };
+        }
+
+        @Override
+        public String apply(String state, String event) {
+            return event;
+        }
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        reports = new ReadModel(root.resolve("reports"));
+        Path tokens = Files.writeString(root.resolve("tokens"), "root name=root all\noperator name=operator operate inspect\n");
+        List<String> addresses = Stream.generate(() -> "127.0.0.1:" + TestPorts.free()).limit(3).toList();
+        for (int i = 0; i < addresses.size(); i++) {
+            String node = SHOP.voters().get(i);
+            HOSTS.add(
+                    ReplicaSetup.of(SHOP, root.resolve(node))
+                            .withOverrides(ConfigFactory.parseString("ringfence.inspector = on").withFallback(TestSettings.PARTITIONS))
+                            .withNode(node, addresses.get(i))
+                            .withSeeds(addresses.get(0))
+                            .start());
+            HttpListening listening = HttpListening.at("127.0.0.1", 0).withToken(Token.read(tokens));
+            SERVERS.add(OperatorHttp.start(HOSTS.get(i), listening));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        SERVERS.forEach(OperatorHttp::close);
+        HOSTS.parallelStream().forEach(ReplicaHost::close);
+        reports.close();
+    }
+
+    private static EntityClient<String, Customer.Command, String> customers(int node) {
+        return HOSTS.get(node).entities(Customer.class);
+    }
+
+    private static Outcome<String> submit(int node, Customer.Action action, String id, String text) {
+        Map<String, String> metadata = id.equals("ann") ? Map.of("user", SECRET) : Map.of();
+        return customers(node).submit(new Customer.Command(action, id, text), metadata, TIMEOUT).toCompletableFuture().join();
+    }
+
+    private static void await(Runnable assertion) {
+        TestMember.await(HOSTS.get(0).system(), assertion);
+    }
+
+    private int run(String token, String... line) {
+        Map<String, String> environment = new HashMap<>(Terminal.environment(SERVERS.get(0).port()));
+        environment.put("RINGFENCE_HTTP_TOKEN", token);
+        return terminal.run(environment, line);
+    }
+
+    private String succeed(String... line) {
+        assertThat(run("root", line)).as(terminal::err).isZero();
+        return terminal.out();
+    }
+
+    @Test
+    @Order(1)
+    void afterADeletionAndAPurgeUnderWritesNothingHasTheData() throws Exception {
+        writeTheSecret();
+        for (int node = 0; node < HOSTS.size(); node++) {
+            assertThat(filesWithSecret(root.resolve("r" + (node + 1))))
+                    .anyMatch(file -> file.contains("/pg_wal/"))
+                    .anyMatch(file -> file.contains("/entities/"))
+                    .anyMatch(file -> file.contains("/postgres/") && file.matches(".*/[0-9a-f-]{36}"))
+                    .containsAll(relationFiles(node));
+        }
+        assertThat(succeed("export", "customer")).contains(SECRET);
+
+        submit(0, Customer.Action.DELETE, "ann", "").orElseThrow();
+
+        assertThat(routesWithSecret()).contains("/v1/inspect/entries?limit=500");
+        assertThat(filesWithSecret(backup("before"))).as("the remembered replies").isNotEmpty();
+
+        String report = underWrites(() -> succeed("purge"));
+
+        assertThat(terminal.err()).contains("waiting for ");
+        for (String node : SHOP.voters()) assertThat(filesWithSecret(root.resolve(node))).isEmpty();
+        assertThat(routesWithSecret()).isEmpty();
+        assertThat(succeed("export", "customer")).contains("bob").doesNotContain(SECRET);
+        assertThat(filesWithSecret(backup("after"))).isEmpty();
+    }
+
+    /** Each node has a session of its own, which remembers its last reply. */
+    private void writeTheSecret() throws SQLException {
+        submit(0, Customer.Action.NAME, "bob", "0").orElseThrow();
+        byte[] noise = new byte[9_000];
+        new Random(1).nextBytes(noise);
+        // The journal compresses both large rows, and only the first one is too large for a page.
+        for (String text : List.of(Base64.getEncoder().encodeToString(noise), "a".repeat(4_000), "")) {
+            submit(1, Customer.Action.NAME, "ann", text + SECRET).orElseThrow();
+        }
+        assertThat(submit(2, Customer.Action.FAIL, "ann", "").toString()).contains(SECRET);
+        // This leaves the secret in the statistics, and in a segment of the WAL that awaits reuse.
+        for (int node = 0; node < HOSTS.size(); node++) {
+            for (String sql : List.of("ANALYZE", "SELECT pg_switch_wal()", "CHECKPOINT")) sql(node, sql);
+        }
+        HOSTS.get(0).partitioned(SHOP).snapshot(TIMEOUT).toCompletableFuture().join().forEach(Outcome::orElseThrow);
+        await(() -> assertThat(HOSTS.get(0).partitioned(SHOP).cluster().toCompletableFuture().join())
+                .flatMap(PartitionStatus::replicas)
+                .allMatch(replica -> replica.reachable() && replica.snapshot().equals(replica.last())));
+    }
+
+    /** The files of the journal, of its TOAST table, and of the statistics. */
+    private static List<String> relationFiles(int node) throws SQLException {
+        return sql(node, "SELECT current_setting('data_directory') || '/' || pg_relation_filepath(unnest(ARRAY[oid, reltoastrelid])) FROM pg_class WHERE relname = 'event_journal'");
+    }
+
+    private static List<String> sql(int node, String sql) throws SQLException {
+        List<String> rows = new ArrayList<>();
+        try (Connection connection = Journal.database(HOSTS.get(node).system().settings().config()).connect(TIMEOUT);
+                Statement statement = connection.createStatement()) {
+            if (!statement.execute(sql)) return rows;
+            try (ResultSet row = statement.getResultSet()) {
+                while (row.next()) rows.add(row.getString(1));
+            }
+        }
+        return rows;
+    }
+
+    /** Each write must succeed, and a watch must see all of them. */
+    private static String underWrites(Supplier<String> action) {
+        AtomicBoolean writing = new AtomicBoolean(true);
+        List<String> seen = new CopyOnWriteArrayList<>();
+        customers(1).watch("bob").runForeach(change -> seen.add(change.what()), HOSTS.get(1).system());
+        await(() -> assertThat(seen).containsExactly("0"));
+        CompletableFuture<List<String>> written =
+                CompletableFuture.supplyAsync(() -> {
+                    List<String> all = new ArrayList<>(List.of("0"));
+                    while (writing.get()) {
+                        all.add(submit(0, Customer.Action.NAME, "bob", "" + all.size()).orElseThrow());
+                    }
+                    return all;
+                }, work -> new Thread(work, "writer").start());
+        String result;
+        try {
+            result = action.get();
+        } finally {
+            writing.set(false);
+        }
+        List<String> all = written.join();
+        await(() -> assertThat(seen).isEqualTo(all));
+        return result;
+    }
+
+    private Path backup(String name) {
+        succeed("backup", root.resolve(name).toString());
+        return root.resolve(name);
+    }
+
+    private static List<String> routesWithSecret() {
+        List<String> paths = new ArrayList<>(List.of("/v1/partitions", "/v1/inspect/entity?kind=customer&key=ann", "/v1/inspect/entities?kind=customer", "/metrics"));
+        for (String group : List.of("", "/groups/shop-0", "/groups/shop-1")) {
+            Stream.of("status", "cluster", "outboxes", "inspect/entries?limit=500", "inspect/entries?search=" + SECRET.substring(0, 4), "inspect/state", "inspect/timers")
+                    .forEach(path -> paths.add(group + "/v1/" + path));
+        }
+        return paths.stream().filter(path -> SERVERS.stream().anyMatch(server -> hasSecret(get(server, path)))).toList();
+    }
+
+    private static byte[] get(OperatorHttp server, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(server.urlAt("127.0.0.1") + path)).header("Authorization", "Bearer root").build();
+        HttpResponse<byte[]> response = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
+        assertThat(response.statusCode()).as(path).isEqualTo(200);
+        return response.body();
+    }
+
+    private static List<String> filesWithSecret(Path path) throws IOException {
+        File[] children = path.toFile().listFiles();
+        List<String> found = new ArrayList<>();
+        if (children != null) {
+            for (File child : children) found.addAll(filesWithSecret(child.toPath()));
+            return found;
+        }
+        try {
+            return hasSecret(Files.readAllBytes(path)) ? List.of(path.toRealPath().toString()) : found;
+        } catch (NoSuchFileException deletedMeanwhile) {
+            return found;
+        }
+    }
+
+    private static boolean hasSecret(byte[] bytes) {
+        int letters = 0;
+        for (int end = 1; end <= bytes.length; end++) {
+            letters = bytes[end - 1] >= 'A' && bytes[end - 1] <= 'Z' ? letters + 1 : 0;
+            if (letters >= FRAGMENT_BYTES && SECRET.contains(new String(bytes, end - FRAGMENT_BYTES, FRAGMENT_BYTES, ISO_8859_1))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Test
+    @Order(2)
+    void aFurtherPurgeNamesAnUndeliveredEvent() {
+        submit(0, Customer.Action.MAIL, "cy", "hello").orElseThrow();
+
+        assertThat(done(HOSTS.get(1).partitioned(SHOP).purge(TIMEOUT)))
+                .filteredOn(line -> !line.contains("customers_history"))
+                .singleElement()
+                .asString()
+                .contains("the outbox mails of shop-", "undelivered");
+    }
+
+    @Test
+    @Order(3)
+    void aPurgeNeedsAnAdminTokenAndAllNodes() {
+        assertThat(run("operator", "purge")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("admin token");
+
+        SERVERS.remove(2).close();
+        HOSTS.remove(2).close();
+
+        assertThat(run("root", "purge")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("no purge", "start or remove r3");
+    }
+}
