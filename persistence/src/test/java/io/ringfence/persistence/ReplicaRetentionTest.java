@@ -341,6 +341,26 @@ class ReplicaRetentionTest {
         assertThat(retention.isDue(marked, taken(marked), 25)).isTrue();
     }
 
+    @Test
+    void theFirstSnapshotAfterAPurgeIsStoredEvenIfItsMarkerWasSkipped() {
+        Retention retention = retention(DEFAULTS);
+        ReplicaState state = holding(20, retention);
+        Entry marker = Entry.of(EntryId.of(1, 21), 21, new Content.SnapshotMarker(Index.of(5)));
+        state =
+                state.apply(
+                        new Event.EntriesAppended(
+                                state.log().lastId(), List.of(marker), marker.index()));
+        for (boolean first : List.of(true, false)) {
+            Event append = append(state);
+            retention.isDue(state, append, 25);
+            state = state.apply(append);
+            retention.onSnapshotStarted(state.log().lastId(), state);
+
+            assertThat(retention.isDue(state, taken(state), 26)).isEqualTo(first);
+            state = state.apply(taken(state));
+        }
+    }
+
     private static long largest(Database database) throws Exception {
         String query = "SELECT max(length(snapshot_payload)) FROM snapshot";
         return Long.parseLong(SharedServer.rows(database, query).get(0));

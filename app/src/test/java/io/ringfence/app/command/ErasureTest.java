@@ -1,22 +1,20 @@
 package io.ringfence.app.command;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
-import io.ringfence.PartitionStatus;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.Group;
+import io.ringfence.PartitionStatus;
 import io.ringfence.ReadModel;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
-import io.ringfence.api.Change;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
@@ -27,7 +25,7 @@ import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.Token;
 import io.ringfence.persistence.Journal;
-import io.ringfence.protocol.EntryId;
+import io.ringfence.table.StateTable;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -49,8 +47,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +72,11 @@ class ErasureTest {
 
     private static final Group<?, ?, ?> SHOP =
             Group.of("shop", new Customer()).withPartitions(2).withVoters("r1", "r2", "r3");
+
+    /** A backup keeps its snapshot for ten of these intervals, and a purge waits for that. */
+    private static final Config SETTINGS =
+            ConfigFactory.parseString("ringfence { inspector = on, snapshots.retransmit = 200 ms }")
+                    .withFallback(TestSettings.PARTITIONS);
 
     private static final List<ReplicaHost<?, ?>> HOSTS = new ArrayList<>();
     private static final List<OperatorHttp> SERVERS = new ArrayList<>();
@@ -127,17 +131,24 @@ class ErasureTest {
     @BeforeAll
     static void start() throws Exception {
         reports = new ReadModel(root.resolve("reports"));
-        Path tokens = Files.writeString(root.resolve("tokens"), "root name=root all\noperator name=operator operate inspect\n");
-        List<String> addresses = Stream.generate(() -> "127.0.0.1:" + TestPorts.free()).limit(3).toList();
+        Path tokens =
+                Files.writeString(
+                        root.resolve("tokens"),
+                        "root name=root all\noperator name=operator operate inspect\n");
+        List<String> addresses =
+                Stream.generate(() -> "127.0.0.1:" + TestPorts.free()).limit(3).toList();
         for (int i = 0; i < addresses.size(); i++) {
             String node = SHOP.voters().get(i);
+            var table = StateTable.of("customers", Customer.class, reports.source());
             HOSTS.add(
                     ReplicaSetup.of(SHOP, root.resolve(node))
-                            .withOverrides(ConfigFactory.parseString("ringfence.inspector = on").withFallback(TestSettings.PARTITIONS))
+                            .withOverrides(SETTINGS)
+                            .withTable(SHOP, table.withHistory(Duration.ofDays(1)))
                             .withNode(node, addresses.get(i))
                             .withSeeds(addresses.get(0))
                             .start());
-            HttpListening listening = HttpListening.at("127.0.0.1", 0).withToken(Token.read(tokens));
+            HttpListening listening =
+                    HttpListening.at("127.0.0.1", 0).withToken(Token.read(tokens));
             SERVERS.add(OperatorHttp.start(HOSTS.get(i), listening));
         }
     }
@@ -153,9 +164,13 @@ class ErasureTest {
         return HOSTS.get(node).entities(Customer.class);
     }
 
-    private static Outcome<String> submit(int node, Customer.Action action, String id, String text) {
+    private static Outcome<String> submit(
+            int node, Customer.Action action, String id, String text) {
         Map<String, String> metadata = id.equals("ann") ? Map.of("user", SECRET) : Map.of();
-        return customers(node).submit(new Customer.Command(action, id, text), metadata, TIMEOUT).toCompletableFuture().join();
+        return customers(node)
+                .submit(new Customer.Command(action, id, text), metadata, TIMEOUT)
+                .toCompletableFuture()
+                .join();
     }
 
     private static void await(Runnable assertion) {
@@ -163,7 +178,8 @@ class ErasureTest {
     }
 
     private int run(String token, String... line) {
-        Map<String, String> environment = new HashMap<>(Terminal.environment(SERVERS.get(0).port()));
+        Map<String, String> environment =
+                new HashMap<>(Terminal.environment(SERVERS.get(0).port()));
         environment.put("RINGFENCE_HTTP_TOKEN", token);
         return terminal.run(environment, line);
     }
@@ -181,10 +197,13 @@ class ErasureTest {
             assertThat(filesWithSecret(root.resolve("r" + (node + 1))))
                     .anyMatch(file -> file.contains("/pg_wal/"))
                     .anyMatch(file -> file.contains("/entities/"))
-                    .anyMatch(file -> file.contains("/postgres/") && file.matches(".*/[0-9a-f-]{36}"))
+                    .anyMatch(
+                            file -> file.contains("/postgres/") && file.matches(".*/[0-9a-f-]{36}"))
                     .containsAll(relationFiles(node));
         }
         assertThat(succeed("export", "customer")).contains(SECRET);
+        assertThat(reports.strings("SELECT state::text FROM customers"))
+                .anyMatch(row -> row.contains(SECRET));
 
         submit(0, Customer.Action.DELETE, "ann", "").orElseThrow();
 
@@ -194,40 +213,107 @@ class ErasureTest {
         String report = underWrites(() -> succeed("purge"));
 
         assertThat(terminal.err()).contains("waiting for ");
+        assertThat(report.lines().filter(line -> line.startsWith("- "))).hasSize(1);
+        reports.execute(report.substring(report.indexOf("DELETE FROM")).replace("KEY", "ann"));
         for (String node : SHOP.voters()) assertThat(filesWithSecret(root.resolve(node))).isEmpty();
         assertThat(routesWithSecret()).isEmpty();
         assertThat(succeed("export", "customer")).contains("bob").doesNotContain(SECRET);
         assertThat(filesWithSecret(backup("after"))).isEmpty();
+        assertThat(
+                        reports.strings(
+                                "SELECT c::text FROM customers c UNION ALL SELECT h::text FROM"
+                                        + " customers_history h"))
+                .isNotEmpty()
+                .noneMatch(row -> row.contains(SECRET));
+        assertThat(reports.strings("SELECT entry FROM customers_history WHERE gap AND key = 'bob'"))
+                .isEmpty();
+        assertThat(filesWithSecret(root.resolve("reports"))).isNotEmpty();
+        scrubTheReportsAsTheManualSays();
+        assertThat(filesWithSecret(root.resolve("reports"))).isEmpty();
+    }
+
+    private static void scrubTheReportsAsTheManualSays() {
+        reports.execute("ANALYZE customers, customers_history");
+        String newest = reports.strings("SELECT pg_current_xact_id()::xid").get(0);
+        String older =
+                "SELECT pid FROM pg_stat_activity WHERE greatest(age(backend_xmin), age(backend_xid)) > age('%s'::xid)"
+                        .formatted(newest);
+        await(() -> assertThat(reports.strings(older)).isEmpty());
+        Stream.of(
+                        "VACUUM FULL customers, customers_history",
+                        "VACUUM FULL pg_statistic",
+                        "SELECT pg_switch_wal()",
+                        "CHECKPOINT")
+                .forEach(reports::execute);
+        for (int left = reports.strings("SELECT name FROM pg_ls_waldir()").size();
+                left > 0;
+                left--) {
+            reports.execute("INSERT INTO events DEFAULT VALUES");
+            reports.execute("SELECT pg_switch_wal()");
+        }
     }
 
     /** Each node has a session of its own, which remembers its last reply. */
     private void writeTheSecret() throws SQLException {
         submit(0, Customer.Action.NAME, "bob", "0").orElseThrow();
+        await(
+                () ->
+                        assertThat(reports.strings("SELECT to_regclass('customers')::text"))
+                                .contains("customers"));
+        await(() -> assertThat(reports.strings("SELECT key FROM customers")).contains("bob"));
         byte[] noise = new byte[9_000];
         new Random(1).nextBytes(noise);
         // The journal compresses both large rows, and only the first one is too large for a page.
-        for (String text : List.of(Base64.getEncoder().encodeToString(noise), "a".repeat(4_000), "")) {
+        for (String text :
+                List.of(Base64.getEncoder().encodeToString(noise), "a".repeat(4_000), "")) {
             submit(1, Customer.Action.NAME, "ann", text + SECRET).orElseThrow();
         }
         assertThat(submit(2, Customer.Action.FAIL, "ann", "").toString()).contains(SECRET);
+        await(
+                () ->
+                        assertThat(reports.strings("SELECT state::text FROM customers"))
+                                .contains('"' + SECRET + '"'));
         // This leaves the secret in the statistics, and in a segment of the WAL that awaits reuse.
         for (int node = 0; node < HOSTS.size(); node++) {
-            for (String sql : List.of("ANALYZE", "SELECT pg_switch_wal()", "CHECKPOINT")) sql(node, sql);
+            for (String sql : List.of("ANALYZE", "SELECT pg_switch_wal()", "CHECKPOINT"))
+                sql(node, sql);
         }
-        HOSTS.get(0).partitioned(SHOP).snapshot(TIMEOUT).toCompletableFuture().join().forEach(Outcome::orElseThrow);
-        await(() -> assertThat(HOSTS.get(0).partitioned(SHOP).cluster().toCompletableFuture().join())
-                .flatMap(PartitionStatus::replicas)
-                .allMatch(replica -> replica.reachable() && replica.snapshot().equals(replica.last())));
+        HOSTS.get(0)
+                .partitioned(SHOP)
+                .snapshot(TIMEOUT)
+                .toCompletableFuture()
+                .join()
+                .forEach(Outcome::orElseThrow);
+        await(
+                () ->
+                        assertThat(
+                                        HOSTS.get(0)
+                                                .partitioned(SHOP)
+                                                .cluster()
+                                                .toCompletableFuture()
+                                                .join())
+                                .flatMap(PartitionStatus::replicas)
+                                .allMatch(
+                                        replica ->
+                                                replica.reachable()
+                                                        && replica.snapshot()
+                                                                .equals(replica.last())));
     }
 
     /** The files of the journal, of its TOAST table, and of the statistics. */
     private static List<String> relationFiles(int node) throws SQLException {
-        return sql(node, "SELECT current_setting('data_directory') || '/' || pg_relation_filepath(unnest(ARRAY[oid, reltoastrelid])) FROM pg_class WHERE relname = 'event_journal'");
+        return sql(
+                node,
+                "SELECT current_setting('data_directory') || '/' ||"
+                    + " pg_relation_filepath(unnest(ARRAY[oid, reltoastrelid])) FROM pg_class WHERE"
+                    + " relname = 'event_journal'");
     }
 
     private static List<String> sql(int node, String sql) throws SQLException {
         List<String> rows = new ArrayList<>();
-        try (Connection connection = Journal.database(HOSTS.get(node).system().settings().config()).connect(TIMEOUT);
+        try (Connection connection =
+                        Journal.database(HOSTS.get(node).system().settings().config())
+                                .connect(TIMEOUT);
                 Statement statement = connection.createStatement()) {
             if (!statement.execute(sql)) return rows;
             try (ResultSet row = statement.getResultSet()) {
@@ -241,16 +327,22 @@ class ErasureTest {
     private static String underWrites(Supplier<String> action) {
         AtomicBoolean writing = new AtomicBoolean(true);
         List<String> seen = new CopyOnWriteArrayList<>();
-        customers(1).watch("bob").runForeach(change -> seen.add(change.what()), HOSTS.get(1).system());
+        customers(1)
+                .watch("bob")
+                .runForeach(change -> seen.add(change.what()), HOSTS.get(1).system());
         await(() -> assertThat(seen).containsExactly("0"));
         CompletableFuture<List<String>> written =
-                CompletableFuture.supplyAsync(() -> {
-                    List<String> all = new ArrayList<>(List.of("0"));
-                    while (writing.get()) {
-                        all.add(submit(0, Customer.Action.NAME, "bob", "" + all.size()).orElseThrow());
-                    }
-                    return all;
-                }, work -> new Thread(work, "writer").start());
+                CompletableFuture.supplyAsync(
+                        () -> {
+                            List<String> all = new ArrayList<>(List.of("0"));
+                            while (writing.get()) {
+                                all.add(
+                                        submit(0, Customer.Action.NAME, "bob", "" + all.size())
+                                                .orElseThrow());
+                            }
+                            return all;
+                        },
+                        work -> new Thread(work, "writer").start());
         String result;
         try {
             result = action.get();
@@ -268,17 +360,36 @@ class ErasureTest {
     }
 
     private static List<String> routesWithSecret() {
-        List<String> paths = new ArrayList<>(List.of("/v1/partitions", "/v1/inspect/entity?kind=customer&key=ann", "/v1/inspect/entities?kind=customer", "/metrics"));
+        List<String> paths =
+                new ArrayList<>(
+                        List.of(
+                                "/v1/partitions",
+                                "/v1/inspect/entity?kind=customer&key=ann",
+                                "/v1/inspect/entities?kind=customer",
+                                "/metrics"));
         for (String group : List.of("", "/groups/shop-0", "/groups/shop-1")) {
-            Stream.of("status", "cluster", "outboxes", "inspect/entries?limit=500", "inspect/entries?search=" + SECRET.substring(0, 4), "inspect/state", "inspect/timers")
+            Stream.of(
+                            "status",
+                            "cluster",
+                            "outboxes",
+                            "inspect/entries?limit=500",
+                            "inspect/entries?search=" + SECRET.substring(0, 4),
+                            "inspect/state",
+                            "inspect/timers")
                     .forEach(path -> paths.add(group + "/v1/" + path));
         }
-        return paths.stream().filter(path -> SERVERS.stream().anyMatch(server -> hasSecret(get(server, path)))).toList();
+        return paths.stream()
+                .filter(path -> SERVERS.stream().anyMatch(server -> hasSecret(get(server, path))))
+                .toList();
     }
 
     private static byte[] get(OperatorHttp server, String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(server.urlAt("127.0.0.1") + path)).header("Authorization", "Bearer root").build();
-        HttpResponse<byte[]> response = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(server.urlAt("127.0.0.1") + path))
+                        .header("Authorization", "Bearer root")
+                        .build();
+        HttpResponse<byte[]> response =
+                HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
         assertThat(response.statusCode()).as(path).isEqualTo(200);
         return response.body();
     }
@@ -291,7 +402,9 @@ class ErasureTest {
             return found;
         }
         try {
-            return hasSecret(Files.readAllBytes(path)) ? List.of(path.toRealPath().toString()) : found;
+            return hasSecret(Files.readAllBytes(path))
+                    ? List.of(path.toRealPath().toString())
+                    : found;
         } catch (NoSuchFileException deletedMeanwhile) {
             return found;
         }
@@ -301,7 +414,9 @@ class ErasureTest {
         int letters = 0;
         for (int end = 1; end <= bytes.length; end++) {
             letters = bytes[end - 1] >= 'A' && bytes[end - 1] <= 'Z' ? letters + 1 : 0;
-            if (letters >= FRAGMENT_BYTES && SECRET.contains(new String(bytes, end - FRAGMENT_BYTES, FRAGMENT_BYTES, ISO_8859_1))) {
+            if (letters >= FRAGMENT_BYTES
+                    && SECRET.contains(
+                            new String(bytes, end - FRAGMENT_BYTES, FRAGMENT_BYTES, ISO_8859_1))) {
                 return true;
             }
         }

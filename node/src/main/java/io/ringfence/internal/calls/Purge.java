@@ -9,6 +9,7 @@ import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.table.StateTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +25,10 @@ public final class Purge {
     private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SCRUB_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final String HISTORY =
+            "the history of %1$s keeps earlier states. For each erased key, run:"
+                    + " DELETE FROM %1$s_history WHERE key = 'KEY'";
 
     /** For watches to fetch the last changes, and for clients to get the last replies. */
     private static final Duration GRACE = Duration.ofSeconds(1);
@@ -104,7 +109,10 @@ public final class Purge {
                             + " keeps deleted rows in its files."
                             + " See \"Erasure\" in the manual");
         }
-        // TABLES
+        for (StateTable<?> table : hosted.tables()) {
+            if (table.history().isEmpty()) continue;
+            remaining.add(HISTORY.formatted(table.name()));
+        }
         return List.copyOf(remaining);
     }
 

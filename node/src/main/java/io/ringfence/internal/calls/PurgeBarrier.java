@@ -4,6 +4,7 @@ import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
 import io.ringfence.VersionStatus;
 import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 
 /** The end of each partition's log at one moment, and the waits for all that read those entries. */
 final class PurgeBarrier {
-    private static final String TABLE = "table.";
+
     private static final Duration DELIVERY = Duration.ofSeconds(5);
 
     private final PurgeWaits waits;
@@ -138,7 +139,7 @@ final class PurgeBarrier {
                             String.format(
                                     Locale.ROOT,
                                     "%s has dead letters: %,d. Run ringfence outbox retry or drop,"
-                                        + " and purge again",
+                                            + " and purge again",
                                     name(status, outbox),
                                     outbox.deadLetters()));
                 }
@@ -162,7 +163,7 @@ final class PurgeBarrier {
     }
 
     private static boolean isTable(OutboxStatus outbox) {
-        return outbox.name().startsWith(TABLE);
+        return outbox.name().startsWith(GroupEffects.TABLE);
     }
 
     private static String name(PartitionStatus status, OutboxStatus outbox) {

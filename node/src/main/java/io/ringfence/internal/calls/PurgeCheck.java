@@ -75,7 +75,10 @@ record PurgeCheck(List<Marker> markers) implements PartitionCalls.NodeCall<Purge
             if (rows.get(p) > 0) {
                 String what =
                         String.format(
-                                Locale.ROOT, "%s to delete %,d rows", name(host, p), rows.get(p));
+                                Locale.ROOT,
+                                "%s to delete old rows (%,d left)",
+                                name(host, p),
+                                rows.get(p));
                 left.add(new Left(p, what, true));
             } else if (files.hasFileBefore(markers.get(p).index())) {
                 left.add(new Left(p, name(host, p) + " to delete an entity file", true));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
@@ -14,6 +15,7 @@ import io.ringfence.protocol.session.Sessions.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +63,22 @@ class SessionsTest {
     void aSessionIsNamedByTheEntryThatOpensIt() {
         assertThat(open(S, 0)).isInstanceOf(Verdict.Opened.class);
         assertThat(sessions.all()).extracting(Session::id).containsExactly(S);
+    }
+
+    @Test
+    void aPurgeForgetsEarlierRepliesAndAllReasonsButExecutesNothingAgain() {
+        open(S, 0);
+        apply(command(1, 1), 7, 1);
+        apply(command(2, 1), 8, 1);
+        sessions = sessions.remember(command(3, 1), new Remembered.Failed("ann is blocked"));
+
+        sessions = sessions.purged(Index.of(7));
+
+        assertThat(Stream.of(1, 2, 3).map(n -> repeated(apply(command(n, 1), 10, 2))))
+                .containsExactly(
+                        new Remembered.Lost("applied, but its reply was purged"),
+                        reply(8, "reply 2"),
+                        new Remembered.Failed("the reason was purged"));
     }
 
     @Test

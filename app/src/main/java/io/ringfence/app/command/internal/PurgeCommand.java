@@ -63,7 +63,7 @@ public final class PurgeCommand extends ClientCommand {
             throw new CommandFailure(
                     Exit.REJECTED,
                     "no purge: it needs a group of entities or with partitions, on nodes of this"
-                        + " release: "
+                            + " release: "
                             + NodeCalls.detail(response));
         }
         NodeCalls.requireSuccess(response);
