@@ -34,7 +34,7 @@ public final class Entities {
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
-    private record Writes(long done, long failed, long longestMillis) {
+    record Writes(long done, long failed, long longestMillis) {
         static Writes of(List<String> words) {
             if (!words.get(1).equals("0")) {
                 print("  a write failed: %s", String.join(" ", words.subList(3, words.size())));
@@ -266,12 +266,12 @@ public final class Entities {
         }
     }
 
-    private static double secondsSince(long startNanos) {
+    static double secondsSince(long startNanos) {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // the annotation is in a library that we do not use
-    private static void print(String format, Object... values) {
+    static void print(String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }
 }

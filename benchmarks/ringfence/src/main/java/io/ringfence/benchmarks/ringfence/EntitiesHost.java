@@ -1,5 +1,6 @@
 package io.ringfence.benchmarks.ringfence;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.ringfence.Group;
 import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaHost;
@@ -9,24 +10,37 @@ import io.ringfence.benchmarks.load.RandomValues;
 import io.ringfence.benchmarks.load.Site;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.http.OperatorHttp;
+import io.ringfence.protocol.EntryId;
+import io.ringfence.table.StateTable;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
-/** One node of {@link Entities}. It responds to each line of its input with a line of figures. */
+/**
+ * One node of {@link Entities} or {@link Reports}. It responds to each line of its input with a
+ * line of figures.
+ */
 public final class EntitiesHost {
     /** With its JSON and an id such as {@code value/k1234567}, an entity has 137 bytes. */
-    private static final RandomValues VALUES = new RandomValues(111);
+    static final int VALUE_BYTES = 111;
+
+    private static final RandomValues VALUES = new RandomValues(VALUE_BYTES);
+    private static final int BUCKET_MICROS = 100;
+    private static final int PAGE_KEYS = 1_000;
 
     private static final int OUTSTANDING = 512;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -38,6 +52,10 @@ public final class EntitiesHost {
     private final LongAdder done = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
+
+    /** The number of writes by their latency. The last bucket has all that took longer. */
+    private final AtomicLongArray latencies = new AtomicLongArray(50_000);
+
     private final Semaphore window = new Semaphore(OUTSTANDING);
     private volatile Outcome<?> failure;
     private Thread writer;
@@ -83,6 +101,10 @@ public final class EntitiesHost {
             case "url" -> url;
             case "checksum" -> checksum(Integer.parseInt(words[1]));
             case "figures" -> figures();
+            case "p99" -> p99Micros();
+            case "scan" -> scan();
+            case "table" -> addTable(words[1], words[2], words[3]);
+            case "filled" -> isFilled();
             case "stop" -> stop();
             default -> throw new IllegalArgumentException(words[0]);
         };
@@ -125,6 +147,55 @@ public final class EntitiesHost {
         return all.getValue();
     }
 
+    private long scan() {
+        long count = 0;
+        String after = "";
+        while (true) {
+            SortedMap<String, Value.State> page =
+                    values.scan("", after, PAGE_KEYS, TIMEOUT)
+                            .toCompletableFuture()
+                            .join()
+                            .orElseThrow();
+            if (page.isEmpty()) return count;
+            count += page.size();
+            after = page.lastKey();
+        }
+    }
+
+    private boolean addTable(String jdbcUrl, String user, String password) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(jdbcUrl);
+        pool.setUsername(user);
+        pool.setPassword(password);
+        pool.setMaximumPoolSize(2);
+        partitions.addTable(
+                StateTable.of("states", Value.class, pool).withHistory(Duration.ofDays(1)));
+        return true;
+    }
+
+    private boolean isFilled() {
+        return partitions
+                .outboxes(TIMEOUT)
+                .toCompletableFuture()
+                .join()
+                .get(0)
+                .orElseThrow()
+                .stream()
+                .noneMatch(table -> table.oldest().equals(Optional.of(EntryId.ZERO)));
+    }
+
+    /** Of the writes since the last call. */
+    private long p99Micros() {
+        long[] counts =
+                IntStream.range(0, latencies.length())
+                        .mapToLong(i -> latencies.getAndSet(i, 0))
+                        .toArray();
+        long left = LongStream.of(counts).sum() * 99 / 100;
+        int bucket = 0;
+        while (left > counts[bucket]) left -= counts[bucket++];
+        return (bucket + 1L) * BUCKET_MICROS;
+    }
+
     private String fill(int fromKey, int toKey) {
         for (int key = fromKey; key < toKey; key++) write(key);
         return finish();
@@ -157,7 +228,10 @@ public final class EntitiesHost {
     }
 
     private void count(Outcome<?> outcome, long startNanos) {
-        longestNanos.accumulate(System.nanoTime() - startNanos);
+        long nanos = System.nanoTime() - startNanos;
+        longestNanos.accumulate(nanos);
+        latencies.incrementAndGet(
+                (int) Math.min(nanos / 1_000 / BUCKET_MICROS, latencies.length() - 1L));
         if (outcome instanceof Outcome.Done) {
             done.increment();
         } else {

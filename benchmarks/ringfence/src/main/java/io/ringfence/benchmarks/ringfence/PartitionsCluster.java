@@ -3,6 +3,7 @@ package io.ringfence.benchmarks.ringfence;
 import io.ringfence.benchmarks.load.Directories;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,8 +65,19 @@ final class PartitionsCluster implements AutoCloseable {
 
     /** Runs a command of Ringfence, with the heap of a node. */
     void command(String... words) throws IOException, InterruptedException {
+        command(System.err, words);
+    }
+
+    void commandInto(Path file, String... words) throws IOException, InterruptedException {
+        try (OutputStream output = Files.newOutputStream(file)) {
+            command(output, words);
+        }
+    }
+
+    private void command(OutputStream output, String... words)
+            throws IOException, InterruptedException {
         Process command = launch(words[0], "io.ringfence.app.Main", words);
-        command.getInputStream().transferTo(System.err);
+        command.getInputStream().transferTo(output);
         if (command.waitFor() != 0) {
             throw new IOException(Files.readString(directory.resolve(words[0] + ".log")));
         }
