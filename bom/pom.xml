@@ -229,6 +229,7 @@
                                     | CounterReply | Lease | LeaseCommand | LeaseHolder | LeaseReply | Registry
                                     | RegistryCommand | RegistryReply | Suite | TimestampCommand | TimestampReply
                                     | Transaction | TransactionReply | WriterLease).java]</include>
+                                <include>%regex[(?x)io/ringfence/table/(package-info | StateTable)\.java]</include>
                                 <include>%regex[(?x)io/ringfence/outbox/(package-info | DeliveryPolicy | Outbox | OutboxStatus
                                     | EntityOutbox | Published).java]</include>
                                 <include>%regex[(?x)io/ringfence/persistence/(package-info | Database).java]</include>

@@ -71,6 +71,7 @@ class DocumentedCodeTest {
             import io.ringfence.fence.*;
             import io.ringfence.http.OperatorHttp;
             import io.ringfence.outbox.*;
+            import io.ringfence.table.*;
             import io.ringfence.testkit.MachineRun;
             import java.time.Instant;
             import io.ringfence.machines.*;
@@ -104,6 +105,8 @@ class DocumentedCodeTest {
                 GroupClient<LeaseCommand, LeaseReply> leases;
                 Group<?, RegistryCommand, RegistryReply> group;
                 Outcome.Done<RegistryReply> listing;
+                ReplicaSetup<?, ?> setup;
+                Group<?, ?, ?> shop;
                 javax.sql.DataSource dataSource;
                 java.sql.Connection connection;
                 EntryId token;

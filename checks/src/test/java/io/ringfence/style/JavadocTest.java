@@ -37,7 +37,7 @@ class JavadocTest {
     /** About 90 for an application that embeds a replica, and 20 in the HTTP client. */
     @Test
     void theListIsShortAndItsTypesExist() {
-        assertThat(shown).hasSizeBetween(50, 119).allMatch(JavadocTest::exists);
+        assertThat(shown).hasSizeBetween(50, 120).allMatch(JavadocTest::exists);
     }
 
     @Test
