@@ -303,7 +303,21 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      * exceptionally.
      */
     public CompletionStage<Outcome<List<String>>> purge(Duration within) {
-        return table.delivered(Purge.start(this, within).outcome());
+        return table.delivered(startPurge(within).outcome());
+    }
+
+    /**
+     * Like {@link #purge}, with its progress.
+     *
+     * @hidden
+     */
+    public Purge startPurge(Duration within) {
+        List<String> histories =
+                tables().stream()
+                        .filter(t -> t.history().isPresent())
+                        .map(StateTable::name)
+                        .toList();
+        return Purge.start(this::calls, histories, within);
     }
 
     /**

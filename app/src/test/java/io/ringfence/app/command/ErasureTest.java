@@ -15,16 +15,22 @@ import io.ringfence.ReplicaSetup;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
+import io.ringfence.api.Changes;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
+import io.ringfence.api.PartitionedClient;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.internal.EntityQuery;
+import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.Token;
 import io.ringfence.persistence.Journal;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.table.StateTable;
 import java.io.File;
 import java.io.IOException;
@@ -192,7 +198,7 @@ class ErasureTest {
     @Test
     @Order(1)
     void afterADeletionAndAPurgeUnderWritesNothingHasTheData() throws Exception {
-        writeTheSecret();
+        Index written = writeTheSecret();
         for (int node = 0; node < HOSTS.size(); node++) {
             assertThat(filesWithSecret(root.resolve("r" + (node + 1))))
                     .anyMatch(file -> file.contains("/pg_wal/"))
@@ -210,6 +216,8 @@ class ErasureTest {
         assertThat(routesWithSecret()).contains("/v1/inspect/entries?limit=500");
         assertThat(filesWithSecret(backup("before"))).as("the remembered replies").isNotEmpty();
 
+        assertThat(changesFrom(written).orElseThrow().changes()).isNotEmpty();
+
         String report = underWrites(() -> succeed("purge"));
 
         assertThat(terminal.err()).contains("waiting for ");
@@ -217,6 +225,8 @@ class ErasureTest {
         reports.execute(report.substring(report.indexOf("DELETE FROM")).replace("KEY", "ann"));
         for (String node : SHOP.voters()) assertThat(filesWithSecret(root.resolve(node))).isEmpty();
         assertThat(routesWithSecret()).isEmpty();
+        assertThat(((Outcome.Rejected<?>) changesFrom(written)).rejection())
+                .isInstanceOf(Rejection.ChangesGone.class);
         assertThat(succeed("export", "customer")).contains("bob").doesNotContain(SECRET);
         assertThat(filesWithSecret(backup("after"))).isEmpty();
         assertThat(
@@ -253,8 +263,8 @@ class ErasureTest {
         }
     }
 
-    /** Each node has a session of its own, which remembers its last reply. */
-    private void writeTheSecret() throws SQLException {
+    /** Returns the last write. Each node has a session, which remembers its last reply. */
+    private Index writeTheSecret() throws SQLException {
         submit(0, Customer.Action.NAME, "bob", "0").orElseThrow();
         await(
                 () ->
@@ -264,10 +274,10 @@ class ErasureTest {
         byte[] noise = new byte[9_000];
         new Random(1).nextBytes(noise);
         // The journal compresses both large rows, and only the first one is too large for a page.
-        for (String text :
-                List.of(Base64.getEncoder().encodeToString(noise), "a".repeat(4_000), "")) {
+        for (String text : List.of(Base64.getEncoder().encodeToString(noise), "a".repeat(4_000))) {
             submit(1, Customer.Action.NAME, "ann", text + SECRET).orElseThrow();
         }
+        var last = (Outcome.Done<String>) submit(1, Customer.Action.NAME, "ann", SECRET);
         assertThat(submit(2, Customer.Action.FAIL, "ann", "").toString()).contains(SECRET);
         await(
                 () ->
@@ -298,6 +308,17 @@ class ErasureTest {
                                                 replica.reachable()
                                                         && replica.snapshot()
                                                                 .equals(replica.last())));
+        return last.at().index();
+    }
+
+    @SuppressWarnings("unchecked") // each group of entities has these types
+    private static Outcome<Changes<EntityReply>> changesFrom(Index from) {
+        var shop = (PartitionedClient<Object, EntityReply>) HOSTS.get(0).partitioned(SHOP);
+        EntityQuery follow = EntityQuery.Follow.of(List.of("customer/ann"));
+        return shop.forKey("customer/ann", TIMEOUT)
+                .thenCompose(partition -> partition.changes(follow, from, TIMEOUT))
+                .toCompletableFuture()
+                .join();
     }
 
     /** The files of the journal, of its TOAST table, and of the statistics. */

@@ -1,6 +1,5 @@
 package io.ringfence.internal.calls;
 
-import io.ringfence.HostedPartitions;
 import io.ringfence.api.NotDone;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.DaemonThreads;
@@ -9,18 +8,19 @@ import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.table.StateTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of {@link HostedPartitions#purge}, on a thread of its own (ADR 0083). */
+/** One purge of a group with partitions, on a thread of its own (ADR 0083). */
 public final class Purge {
     private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
@@ -39,19 +39,24 @@ public final class Purge {
     /** What a partition has had left since some time, and when it gets another snapshot. */
     private record Stall(List<String> left, Deadline patience) {}
 
-    private final HostedPartitions<?, ?> hosted;
+    private final List<String> histories;
     private final PurgeWaits waits;
     private final CompletableFuture<Outcome<List<String>>> outcome = new CompletableFuture<>();
     private final Map<Integer, Stall> stalls = new HashMap<>();
     private boolean marked;
 
-    private Purge(HostedPartitions<?, ?> hosted, Duration within) {
-        this.hosted = hosted;
-        this.waits = new PurgeWaits(hosted::calls, Deadline.after(within));
+    private Purge(PurgeWaits waits, List<String> histories) {
+        this.waits = waits;
+        this.histories = histories;
     }
 
-    public static Purge start(HostedPartitions<?, ?> hosted, Duration within) {
-        Purge purge = new Purge(hosted, within);
+    /**
+     * @param calls those of the node's current actor system
+     * @param histories the names of the tables that have one
+     */
+    public static Purge start(
+            Supplier<Optional<PartitionCalls>> calls, List<String> histories, Duration within) {
+        Purge purge = new Purge(new PurgeWaits(calls, Deadline.after(within)), histories);
         DaemonThreads.named("ringfence-purge", () -> purge.outcome.complete(purge.run())).start();
         return purge;
     }
@@ -109,17 +114,14 @@ public final class Purge {
                             + " keeps deleted rows in its files."
                             + " See \"Erasure\" in the manual");
         }
-        for (StateTable<?> table : hosted.tables()) {
-            if (table.history().isEmpty()) continue;
-            remaining.add(HISTORY.formatted(table.name()));
-        }
+        histories.forEach(table -> remaining.add(HISTORY.formatted(table)));
         return List.copyOf(remaining);
     }
 
     private List<PurgeCheck.Marker> mark(PurgeBarrier barrier) {
         marked = true;
         List<PurgeCheck.Marker> markers = new ArrayList<>();
-        for (int p = 0; p < hosted.count(); p++) {
+        for (int p = 0; p < waits.partitions().host().count(); p++) {
             int partition = p;
             Index upTo = barrier.end(p).index();
             waits.until(

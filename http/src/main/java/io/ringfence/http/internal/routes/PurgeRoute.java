@@ -36,7 +36,7 @@ record PurgeRoute(HostedPartitions<?, ?> hosted) {
             throw Refusal.badRequest(
                     "seconds is %d, but must be from 1 to %d".formatted(seconds, SECONDS_MAX));
         }
-        Lines lines = new Lines(Purge.start(hosted, Duration.ofSeconds(seconds)));
+        Lines lines = new Lines(hosted.startPurge(Duration.ofSeconds(seconds)));
         return CompletableFuture.completedFuture(Response.of("application/x-ndjson", lines));
     }
 
