@@ -126,8 +126,8 @@ public final class Retention {
      * snapshot from another replica does not say.
      */
     public static boolean mayPurge(ReplicaState before, Event event) {
-        if (!(event instanceof Event.SnapshotTaken e))
-            return event instanceof Event.SnapshotInstalled;
+        if (event instanceof Event.SnapshotInstalled) return true;
+        if (!(event instanceof Event.SnapshotTaken e)) return false;
         Index previous = before.snapshot().map(Snapshot::index).orElse(Index.ZERO);
         return before.log().newestPurge(e.snapshot().index()).isAfter(previous);
     }

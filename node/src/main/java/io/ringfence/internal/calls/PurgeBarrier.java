@@ -7,7 +7,6 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.Index;
 import io.ringfence.protocol.format.Feature;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,9 +101,9 @@ final class PurgeBarrier {
     /** A later leader may have discarded the last entries. */
     private static boolean isBehind(ReplicaStatus replica, EntryId end) {
         EntryId last = replica.last();
-        Index needed =
-                last.epoch().isAfter(end.epoch()) ? end.index().min(last.index()) : end.index();
-        return replica.appliedIndex() < needed.value();
+        long needed =
+                (last.compareTo(end) > 0 ? end.index().min(last.index()) : end.index()).value();
+        return replica.appliedIndex() < needed;
     }
 
     private boolean hasOld(PartitionStatus status, OutboxStatus outbox) {

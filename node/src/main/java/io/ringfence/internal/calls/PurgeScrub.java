@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.postgres.ServerScrub;
-import java.sql.SQLException;
 
 /** Removes deleted rows from the files of a node's database. False if that is not embedded. */
 record PurgeScrub() implements PartitionCalls.NodeCall<Boolean> {
@@ -12,11 +11,7 @@ record PurgeScrub() implements PartitionCalls.NodeCall<Boolean> {
     public Boolean serve(NodePartitions<?, ?> node) {
         Config config = node.host().system().settings().config();
         if (!Journal.isEmbedded(config)) return false;
-        try {
-            ServerScrub.run(Journal.database(config));
-            return true;
-        } catch (SQLException e) {
-            throw new IllegalStateException("its database was not rewritten: " + e.getMessage(), e);
-        }
+        ServerScrub.run(Journal.database(config));
+        return true;
     }
 }

@@ -40,16 +40,22 @@ public final class ServerScrub {
         this.statement = statement;
     }
 
-    /** Blocks. Writes wait while their table is rewritten. */
-    public static void run(Database database) throws SQLException {
+    /**
+     * Blocks. Writes wait while their table is rewritten.
+     *
+     * @throws IllegalStateException if a statement fails
+     */
+    public static void run(Database database) {
         try (Connection connection = database.connect(TIMEOUT);
                 Statement statement = connection.createStatement()) {
             new ServerScrub(statement).run();
+        } catch (SQLException e) {
+            throw new IllegalStateException("the database was not rewritten: " + e.getMessage(), e);
         }
     }
 
     private void run() throws SQLException {
-        // Another scrub could end a segment that this one takes for the current one.
+        // Two scrubs would time out on each other's locks.
         statement.execute("SELECT pg_advisory_lock(hashtext('ringfence'), hashtext('scrub'))");
         statement.execute(RESAMPLE);
         awaitOlderTransactions();
