@@ -246,7 +246,8 @@ class ErasureTest {
         reports.execute("ANALYZE customers, customers_history");
         String newest = reports.strings("SELECT pg_current_xact_id()::xid").get(0);
         String older =
-                "SELECT pid FROM pg_stat_activity WHERE greatest(age(backend_xmin), age(backend_xid)) > age('%s'::xid)"
+                ("SELECT pid FROM pg_stat_activity WHERE greatest(age(backend_xmin),"
+                     + " age(backend_xid)) > age('%s'::xid)")
                         .formatted(newest);
         await(() -> assertThat(reports.strings(older)).isEmpty());
         Stream.of(
@@ -285,8 +286,9 @@ class ErasureTest {
                                 .contains('"' + SECRET + '"'));
         // This leaves the secret in the statistics, and in a segment of the WAL that awaits reuse.
         for (int node = 0; node < HOSTS.size(); node++) {
-            for (String sql : List.of("ANALYZE", "SELECT pg_switch_wal()", "CHECKPOINT"))
+            for (String sql : List.of("ANALYZE", "SELECT pg_switch_wal()", "CHECKPOINT")) {
                 sql(node, sql);
+            }
         }
         HOSTS.get(0)
                 .partitioned(SHOP)

@@ -168,8 +168,9 @@ public final class Purge {
                 left.add("a report (" + answer.whyNot() + ")");
                 continue;
             }
-            if (!response.failures().isEmpty())
+            if (!response.failures().isEmpty()) {
                 throw new PurgeWaits.Failure(response.failures().get(0));
+            }
             for (PurgeCheck.Left each : response.left()) {
                 left.add(each.what());
                 if (!each.mayStall()) continue;

@@ -48,7 +48,8 @@ final class PurgeBarrier {
                         .orElse(0);
         if (Feature.PURGES.isActive(format)) return;
         throw new PurgeWaits.Failure(
-                "it needs data format %d, and %s has format %d: upgrade all nodes, and activate the release"
+                ("it needs data format %d, and %s has format %d: upgrade all nodes, and activate"
+                                + " the release")
                         .formatted(Feature.PURGES.format(), status.name(), format));
     }
 
