@@ -261,10 +261,13 @@ public final class EntityMachine
         return LargeDecisions.limited(before, decided, bytesMax, format);
     }
 
-    /** Only events name their entity, so the name gets a slash and the entity's id. */
+    /**
+     * Only events name their entity, so the name gets a slash and the entity's id. A repeated
+     * import stays out of the histories.
+     */
     @Override
     public String nameWithoutEvents(String type, Object command) {
-        return type + "/" + key(command);
+        return command instanceof Repair.Import ? type : type + "/" + key(command);
     }
 
     @Override

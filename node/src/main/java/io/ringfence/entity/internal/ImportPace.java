@@ -3,7 +3,7 @@ package io.ringfence.entity.internal;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many commands an import may have outstanding . Entries between its own show that others write
+ * How many commands an import may have outstanding. Entries between its own show that others write
  * too. It then proceeds in rounds that take at most twice as long as a single command, and rests
  * between them. Thread-safe.
  */
