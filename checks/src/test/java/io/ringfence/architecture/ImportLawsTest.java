@@ -43,6 +43,11 @@ class ImportLawsTest {
                                     "io.ringfence",
                                     "io.ringfence.internal..",
                                     "io.ringfence.entity.."));
+
+    /** Writes to the application's database, and reads only what the replica has applied. */
+    private static final DescribedPredicate<JavaClass> TABLES =
+            resideInAPackage("io.ringfence.internal.table");
+
     private static final DescribedPredicate<JavaClass> PERSISTENCE =
             resideInAPackage("io.ringfence.persistence..");
 
@@ -120,7 +125,7 @@ class ImportLawsTest {
     /** Only the persistence layer reads the journal. A shell could read uncommitted state. */
     @Test
     void aShellTouchesNoDatabase() {
-        forbid(SHELLS, dependOn("java.sql.."));
+        forbid(SHELLS.and(not(TABLES)), dependOn("java.sql.."));
     }
 
     /** An embedding application supplies any kind of registry for metrics, or none. */

@@ -247,7 +247,7 @@ class ErasureTest {
         String newest = reports.strings("SELECT pg_current_xact_id()::xid").get(0);
         String older =
                 ("SELECT pid FROM pg_stat_activity WHERE greatest(age(backend_xmin),"
-                     + " age(backend_xid)) > age('%s'::xid)")
+                                + " age(backend_xid)) > age('%s'::xid)")
                         .formatted(newest);
         await(() -> assertThat(reports.strings(older)).isEmpty());
         Stream.of(

@@ -12,7 +12,7 @@ import java.util.function.Function;
 final class ReplicaTasks<C, R> {
     private final Map<Object, Function<RunningReplica<C, R>, Registration>> tasks =
             new LinkedHashMap<>();
-    private final Map<RunningReplica<C, R>, Map<Object, Registration>> replicas =
+    private final IdentityHashMap<RunningReplica<C, R>, Map<Object, Registration>> replicas =
             new IdentityHashMap<>();
 
     synchronized Registration add(Function<RunningReplica<C, R>, Registration> registering) {

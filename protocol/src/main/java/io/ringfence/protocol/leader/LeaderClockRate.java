@@ -54,6 +54,10 @@ final class LeaderClockRate {
         Quorum quorum = rules.quorum(r.membership().members());
         long agreed = rules.agreedGain(quorum, gains, step.localReplica()).orElse(0L);
         ClockRates rest = r.rates().withGains(gain -> within(max, within(max, gain) - agreed));
+        // Other voters would later repay a long standstill at once, and so end leases early.
+        if (-agreed > step.settings().heartbeatMillis() / GAIN_DIVISOR) {
+            rest = rest.withGains(gain -> Math.min(gain, 0));
+        }
         step.become(r.with(rest).with(r.clock().adjusted(agreed, step.now())));
     }
 

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 final class SimPurges implements SimFeature {
     static final String FEATURE = "purges";
 
-    private static final int STEPS_PER_PURGE = 80;
+    private static final int STEPS_PER_PURGE = 100;
 
     private final Simulation run;
     private final SplittableRandom chance;
