@@ -7,11 +7,13 @@ import io.ringfence.entity.internal.EntityMachine
 import io.ringfence.outbox.*
 import io.ringfence.protocol.TypeShape
 import io.ringfence.protocol.types.TypeComparison
+import io.ringfence.table.StateTable
 import io.ringfence.testkit.*
 import java.nio.file.Path
 import java.time.Duration
 import java.util.Optional
 import org.assertj.core.api.Assertions.assertThat
+import org.postgresql.ds.PGSimpleDataSource
 
 /** Entities as a user of Kotlin writes, tests and calls them. */
 class EntityChecks {
@@ -28,6 +30,14 @@ class EntityChecks {
         assertThat(run.submit(Cart::class.java, Abandon("ann"))).isSameAs(Unit)
         assertThat(run.states(Cart::class.java).keys).containsExactly("all")
         assertThat(run.scan(Cart::class.java, "a", "", 10).getValue("all").items).containsExactly("A1")
+    }
+
+    fun aTableInfersItsState() {
+        val sizes = mutableMapOf<String, Int>()
+        val table = StateTable.of("carts", Cart::class.java, PGSimpleDataSource())
+            .withHistory(Duration.ofDays(90))
+            .withHandler { _, key, state -> sizes[key] = state.map { it.items.size }.orElse(0) }
+        assertThat(table.name()).isEqualTo("carts")
     }
 
     fun aHandlerWithoutACommandNeedsNoTypeArgument() {

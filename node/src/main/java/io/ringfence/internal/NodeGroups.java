@@ -273,7 +273,9 @@ public final class NodeGroups {
                         ReplicaIdentity.Role.TABLE);
         hosted.tableStarted();
         GroupTypes activated = table.running().shared().types();
-        AtomicBoolean explained = new AtomicBoolean(tree.groups().get().inspector());
+        boolean history =
+                EntityMachine.in(group.machine()).filter(EntityMachine::expectsHistory).isPresent();
+        AtomicBoolean explained = new AtomicBoolean(history || tree.groups().get().inspector());
         NodePartitions<C, R> partitions =
                 new NodePartitions<>(
                         new PartitionHost<>(

@@ -11,8 +11,10 @@ import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.persistence.StartupException;
+import io.ringfence.table.StateTable;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
@@ -29,9 +31,14 @@ record EntityBeans(MachineBeans machines) {
     /** Empty without such beans. */
     Optional<Group<?, ?, ?>> group(int partitions) {
         if (names().isEmpty()) return Optional.empty();
-        Entity<?, ?, ?, ?>[] kinds =
-                names().stream().map(this::kind).toArray(Entity<?, ?, ?, ?>[]::new);
-        return Optional.of(Group.of(GROUP, kinds).withPartitions(partitions));
+        // A table may need a client, so it cannot be created yet to ask whether it has a history.
+        boolean hasTables = machines.singletons(StateTable.class).findAny().isPresent();
+        EntityMachine machine = hasTables ? machine().expectingHistory() : machine();
+        return Optional.of(Group.of(GROUP, machine).withPartitions(partitions));
+    }
+
+    private EntityMachine machine() {
+        return EntityMachine.of(names().stream().map(this::kind).toList());
     }
 
     private Entity<?, ?, ?, ?> kind(String bean) {
@@ -82,15 +89,32 @@ record EntityBeans(MachineBeans machines) {
     /** Registers the {@link EntityOutbox} of that bean, after {@code adapter} has wrapped it. */
     Registration deliver(String bean, UnaryOperator<Outbox<EntityEvent, Object>> adapter) {
         EntityOutbox<?> handler = machines.beans().getBean(bean, EntityOutbox.class);
+        return register(
+                bean,
+                "an EntityOutbox",
+                () -> {
+                    EntityMachine machine = machine();
+                    return partitions().deliver(machine, adapter.apply(handler.outbox(machine)));
+                });
+    }
+
+    /** Registers the {@link StateTable} of that bean, after {@code adapter} has wrapped it. */
+    Registration addTable(String bean, UnaryOperator<StateTable<?>> adapter) {
+        StateTable<?> table = machines.beans().getBean(bean, StateTable.class);
+        return register(bean, "a StateTable", () -> partitions().addTable(adapter.apply(table)));
+    }
+
+    private Registration register(String bean, String type, Supplier<Registration> registering) {
         if (names().isEmpty()) {
             throw new StartupException(
                     "the bean "
                             + bean
-                            + " is an EntityOutbox, but no bean is an Entity: add its kind");
+                            + " is "
+                            + type
+                            + ", but no bean is an Entity: add its kind");
         }
-        EntityMachine machine = EntityMachine.of(names().stream().map(this::kind).toList());
         try {
-            return partitions().deliver(machine, adapter.apply(handler.outbox(machine)));
+            return registering.get();
         } catch (IllegalArgumentException e) {
             throw new StartupException(
                     "the bean " + bean + " cannot be used: " + e.getMessage(), e);

@@ -8,6 +8,7 @@ import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.internal.PositionedTarget;
 import io.ringfence.persistence.StartupException;
+import io.ringfence.table.StateTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.context.SmartLifecycle;
@@ -15,8 +16,8 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
- * Delivers the outboxes whose handlers are beans. The handlers run only while all beans exist, so
- * they may use any bean, also the client of their group.
+ * Delivers the outboxes whose handlers are beans, and writes the tables that are. The handlers run
+ * only while all beans exist, so they may use any bean, also the client of their group.
  */
 final class OutboxBeans implements SmartLifecycle {
     /** Starts before the web server, and stops after its graceful shutdown. */
@@ -46,6 +47,15 @@ final class OutboxBeans implements SmartLifecycle {
         for (String bean : machines.beans().getBeanNamesForType(EntityOutbox.class)) {
             registrations.add(entities.deliver(bean, outbox -> inSpringTransactions(bean, outbox)));
         }
+        for (String bean : machines.beans().getBeanNamesForType(StateTable.class)) {
+            registrations.add(entities.addTable(bean, table -> inSpringTransactions(bean, table)));
+        }
+    }
+
+    /** Without a handler, none of the application's work takes part in the transaction. */
+    private StateTable<?> inSpringTransactions(String bean, StateTable<?> table) {
+        if (!SPRING_JDBC || table.definition().handler().isEmpty()) return table;
+        return table.in(database -> SpringTransactions.of(machines.beans(), bean, database));
     }
 
     @SuppressWarnings("unchecked") // groupOf has matched the types

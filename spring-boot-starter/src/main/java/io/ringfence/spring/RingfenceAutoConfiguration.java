@@ -55,9 +55,9 @@ import org.springframework.core.env.Environment;
  *   <li>the health indicator {@code ringfence}, if the application has the actuator.
  * </ul>
  *
- * <p>Each bean of {@code Outbox} or {@code EntityOutbox} is the handler of that outbox. The
- * settings come from the properties {@code ringfence.*} and {@code akka.*}. An application with a
- * {@code ReplicaHost} bean of its own gets none of this.
+ * <p>Each bean of {@code Outbox} or {@code EntityOutbox} is the handler of that outbox, and each
+ * {@code StateTable} is kept up to date. The settings come from the properties {@code ringfence.*}
+ * and {@code akka.*}. An application with a {@code ReplicaHost} bean of its own gets none of this.
  */
 @AutoConfiguration
 public final class RingfenceAutoConfiguration {

@@ -31,8 +31,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Runs the transactions of a {@code jdbc} outbox by the application's transaction manager, so that
- * {@code JdbcTemplate}, JPA and {@code @Transactional} take part in them.
+ * Runs the transactions of a {@code jdbc} outbox or of a table by the application's transaction
+ * manager, so that {@code JdbcTemplate}, JPA and {@code @Transactional} take part in them.
  *
  * @param orm whether the manager is for JPA or the like, whose writes no other manager flushes
  */
@@ -42,20 +42,20 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource databas
     private static final TransactionDefinition NEW =
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
-    /** Throws {@link StartupException} if it is unclear which manager that outbox bean needs. */
-    static SpringTransactions of(ListableBeanFactory beans, String outbox, DataSource given) {
+    /** Throws {@link StartupException} if it is unclear which manager that bean needs. */
+    static SpringTransactions of(ListableBeanFactory beans, String bean, DataSource given) {
         DataSourceTransactionManager own = new DataSourceTransactionManager(given);
         // Each manager replaces a TransactionAwareDataSourceProxy by its target.
         DataSource database = own.getDataSource();
         List<SpringTransactions> all = all(beans);
         List<SpringTransactions> same = all.stream().filter(m -> m.database == database).toList();
-        if (same.stream().anyMatch(m -> m.orm)) return ofOrm(beans, outbox, same);
+        if (same.stream().anyMatch(m -> m.orm)) return ofOrm(beans, bean, same);
         if (same.isEmpty() && all.stream().anyMatch(m -> m.orm && m.isRelatedTo(database))) {
             throw new StartupException(
-                    "the outbox bean "
-                            + outbox
+                    "the bean "
+                            + bean
                             + " and JPA have different DataSources, of which one wraps the other."
-                            + " Pass the DataSource of JPA to Outbox.jdbc. If the handler does not"
+                            + " Create it with the DataSource of JPA. If the handler does not"
                             + " use JPA, you can instead define a JdbcTransactionManager for its"
                             + " DataSource");
         }
@@ -68,14 +68,14 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource databas
     }
 
     private static SpringTransactions ofOrm(
-            ListableBeanFactory beans, String outbox, List<SpringTransactions> same) {
+            ListableBeanFactory beans, String bean, List<SpringTransactions> same) {
         Object primary = beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
         List<SpringTransactions> best = same.stream().filter(m -> m.manager == primary).toList();
         if (best.isEmpty()) best = same.stream().filter(m -> m.orm).toList();
         if (best.size() == 1 && best.get(0).orm) return best.get(0);
         throw new StartupException(
-                "several transaction managers have the DataSource of the outbox bean "
-                        + outbox
+                "several transaction managers have the DataSource of the bean "
+                        + bean
                         + ". Make the JPA manager for its handler @Primary, or give each manager a"
                         + " DataSource of its own");
     }

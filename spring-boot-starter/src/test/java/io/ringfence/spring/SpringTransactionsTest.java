@@ -115,9 +115,9 @@ class SpringTransactionsTest {
     void aWrapperOnOneSideOnlyIsRefusedUnlessTheOtherHasAManager() {
         for (DataSource wrapper : wrappers()) {
             define("jpa", new Orm(pool));
-            assertRefused(wrapper, "Pass the DataSource of JPA");
+            assertRefused(wrapper, "with the DataSource of JPA");
             define("jpa", new Orm(wrapper));
-            assertRefused(pool, "Pass the DataSource of JPA");
+            assertRefused(pool, "with the DataSource of JPA");
         }
 
         JdbcTransactionManager jdbc = new JdbcTransactionManager(pool);
@@ -143,6 +143,6 @@ class SpringTransactionsTest {
     private void assertRefused(DataSource database, String remedy) {
         assertThatThrownBy(() -> chosen(database))
                 .isInstanceOf(StartupException.class)
-                .hasMessageContainingAll("outbox bean table", remedy);
+                .hasMessageContainingAll("the bean table", remedy);
     }
 }

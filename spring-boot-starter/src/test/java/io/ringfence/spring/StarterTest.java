@@ -30,6 +30,7 @@ import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.table.StateTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -265,6 +266,31 @@ class StarterTest {
                     });
         }
 
+        /**
+         * Needs a client, which has decided before the table exists. Fails once after it has
+         * written.
+         */
+        @Bean
+        StateTable<String> greeted(
+                JdbcTemplate jdbc, EntityClient<String, Guests.Greet, Boolean> guests) {
+            guests.submit(new Guests.Greet("eve"), TIMEOUT)
+                    .toCompletableFuture()
+                    .join()
+                    .orElseThrow();
+            jdbc.execute("CREATE TABLE greetings (name text)");
+            AtomicInteger calls = new AtomicInteger();
+            return StateTable.of("greeted", Guests.class, jdbc.getDataSource())
+                    .withHistory(Duration.ofDays(1))
+                    .withHandler(
+                            (sql, key, state) -> {
+                                if (!key.equals("eve")) return;
+                                jdbc.update(
+                                        "INSERT INTO greetings VALUES (?)",
+                                        key + calls.incrementAndGet());
+                                if (calls.get() == 1) throw new IllegalStateException("not yet");
+                            });
+        }
+
         /** Runs before any test has asked for a bean. */
         @Bean
         ApplicationRunner eager(ConfigurableListableBeanFactory beans) {
@@ -364,6 +390,22 @@ class StarterTest {
                                         jdbc.queryForList(
                                                 "SELECT name || attempt FROM pages", String.class))
                                 .containsExactly("home2"));
+    }
+
+    @Test
+    void aTableRunsInATransactionAndExplainsDecisionsFromBeforeItsBean() {
+        await(
+                () ->
+                        assertThat(jdbc.queryForList("TABLE greetings", String.class))
+                                .containsExactly("eve2"));
+
+        String first = "SELECT command || events::text FROM greeted_history WHERE key = 'eve'";
+        assertThat(jdbc.queryForList(first, String.class)).containsExactly("Greet[\"hello eve\"]");
+        assertThatThrownBy(
+                        () ->
+                                new EntityBeans(new MachineBeans(context))
+                                        .addTable("greeted", same -> same))
+                .hasMessageContainingAll("the bean greeted", "each needs another name");
     }
 
     @Test

@@ -42,8 +42,14 @@ public final class EntityMachine
     /** The revision in which each kind's states are stored, if other nodes may lack the last. */
     private final Map<String, Integer> revisions;
 
+    private final boolean expectsHistory;
+
     private EntityMachine(
-            Kinds kinds, BooleanSupplier logsAllEvents, Map<String, Integer> revisions) {
+            Kinds kinds,
+            BooleanSupplier logsAllEvents,
+            Map<String, Integer> revisions,
+            boolean expectsHistory) {
+        this.expectsHistory = expectsHistory;
         this.revisions = revisions;
         this.kinds = kinds;
         this.logsAllEvents = logsAllEvents;
@@ -51,7 +57,7 @@ public final class EntityMachine
 
     /** Throws {@link IllegalArgumentException} if the kinds cannot share a group. */
     public static EntityMachine of(List<? extends Entity<?, ?, ?, ?>> kinds) {
-        return new EntityMachine(Kinds.of(kinds), () -> true, Map.of());
+        return new EntityMachine(Kinds.of(kinds), () -> true, Map.of(), false);
     }
 
     /** Empty unless the state machine is that of a group of entities. */
@@ -64,7 +70,19 @@ public final class EntityMachine
      * the inspector and by histories.
      */
     public EntityMachine loggingAllEventsIf(BooleanSupplier wanted) {
-        return new EntityMachine(kinds, wanted, revisions);
+        return new EntityMachine(kinds, wanted, revisions, expectsHistory);
+    }
+
+    /**
+     * An equal state machine whose node logs all that a history needs from its first decision on,
+     * because its tables are added only after the start.
+     */
+    public EntityMachine expectingHistory() {
+        return new EntityMachine(kinds, logsAllEvents, revisions, true);
+    }
+
+    public boolean expectsHistory() {
+        return expectsHistory;
     }
 
     public Kinds kinds() {
@@ -304,14 +322,14 @@ public final class EntityMachine
 
     @Override
     public EntityMachine with(Supplier<MissingFields> stored) {
-        return new EntityMachine(kinds.with(stored), logsAllEvents, revisions);
+        return new EntityMachine(kinds.with(stored), logsAllEvents, revisions, expectsHistory);
     }
 
     @Override
     public EntityMachine readBy(List<TypeShape> readers) {
         Map<String, Integer> known = new HashMap<>();
         kinds.all().forEach(kind -> known.put(kind.name(), kind.states().lastOf(readers)));
-        return new EntityMachine(kinds, logsAllEvents, known);
+        return new EntityMachine(kinds, logsAllEvents, known, expectsHistory);
     }
 
     private List<Entity<?, ?, ?, ?>> entities() {
