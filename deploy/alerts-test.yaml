@@ -395,6 +395,29 @@ tests:
         exp_samples:
           - {labels: '{group="g", outbox="mails", severity="ticket"}', value: 1}
 
+  - name: tables lag, fail on an idle group, or have stopped; a refill is no alert
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_table_lag_seconds{group="g-1", replica="r1", table="slow"}', values: 0+60x20}
+      - {series: 'ringfence_table_failures_total{group="g-1", replica="r1", table="down"}', values: 0+60x20}
+      - {series: 'ringfence_table_failures_total{group="g-1", replica="r1", table="copy"}', values: 0+2x20}
+      - {series: 'ringfence_table_stopped{group="g-1", replica="r1", table="copy"}', values: 0 1x19}
+      - {series: 'ringfence_table_lag_seconds{group="g-1", replica="r1", table="new"}', values: 0x20}
+      - {series: 'ringfence_table_refill_compared{group="g-1", replica="r1", table="new"}', values: 0+900x20}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: RingfenceTableBehind, exp_alerts: []}
+      - {eval_time: 0m, alertname: RingfenceTableStopped, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceTableBehind", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g-1", table="slow", severity="ticket"}', value: 1}
+          - {labels: '{group="g-1", table="down", severity="ticket"}', value: 1}
+      - eval_time: 10m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceTableStopped", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g-1", table="copy", severity="ticket"}', value: 1}
+
   - name: a task does not return
     interval: 1m
     input_series:

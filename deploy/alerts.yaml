@@ -250,6 +250,29 @@ groups:
             calls, and abandon the call with ./ringfence new-epoch.
           manual: docs/use/outbox.md#a-call-does-not-return
 
+      # A refill alone has no lag. While the group is idle, only the failures show an outage.
+      - alert: RingfenceTableBehind
+        expr: |
+          max by (cluster, namespace, job, group, table) (
+            (ringfence_table_lag_seconds > 60 or increase(ringfence_table_failures_total[2m]) > 0)
+            unless ringfence_table_stopped == 1)
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The table {{ $labels.table }} of {{ $labels.group }} is behind or cannot be written, and its history may get
+            a gap. Correct the cause that ./ringfence outbox list shows.
+          manual: docs/operate/monitoring.md#tables
+
+      - alert: RingfenceTableStopped
+        expr: max by (cluster, namespace, job, group, table) (ringfence_table_stopped == 1)
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The table {{ $labels.table }} of {{ $labels.group }} has the rows of another group, or from before a
+            restore. ./ringfence outbox list shows what to do.
+          manual: docs/operate/monitoring.md#tables
+
       - alert: RingfenceTaskOverdue
         expr: ringfence_task_overdue_seconds > 60
         labels: {severity: ticket}

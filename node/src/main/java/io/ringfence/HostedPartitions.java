@@ -29,6 +29,7 @@ import io.ringfence.internal.calls.Purge;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.context.HostSetup;
+import io.ringfence.internal.inspect.Timeline;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.RunningReplica;
@@ -368,6 +369,10 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     public Registration addTable(StateTable<?> added) {
         TableDefinition<?> definition = added.definition();
         definition.kindOf(group.name(), EntityMachine.in(group.machine()));
+        if (tables.stream().anyMatch(each -> each.name().equals(added.name()))) {
+            throw new IllegalArgumentException(
+                    "there is a table " + added.name() + " already: each needs another name");
+        }
         Registration running =
                 table.addHandler(
                         GroupEffects.TABLE + added.name(),
@@ -392,6 +397,23 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
                 new Partition(number, count()),
                 definition,
                 definition.kindOf(group.name(), EntityMachine.in(replica.machine())));
+    }
+
+    /**
+     * The history of a kind, from the first of this node's tables that has one. A trial has none,
+     * because the database belongs to the group that it copies.
+     *
+     * @hidden
+     */
+    public Optional<Timeline> timeline(String kind) {
+        if (current.filter(node -> HostSetup.isTrial(node.host().system())).isPresent())
+            return Optional.empty();
+        Optional<EntityMachine> machine = EntityMachine.in(group.machine());
+        return tables.stream()
+                .filter(each -> each.history().isPresent())
+                .filter(each -> each.definition().kindOf(group.name(), machine).name().equals(kind))
+                .findFirst()
+                .map(each -> new Timeline(each.definition()));
     }
 
     /**

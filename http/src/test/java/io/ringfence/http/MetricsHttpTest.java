@@ -135,12 +135,14 @@ class MetricsHttpTest {
                 .allSatisfy(query -> query.assertIsAnsweredBy(text + later));
     }
 
-    /** OwnMachineHttpTest and PartitionsHttpTest check the other alerts. */
+    /** OwnMachineHttpTest, PartitionsHttpTest and EntityInspectorTest check the other alerts. */
     @Test
     void theAlertsQueryOnlyExportedMetricsAndLabels() throws IOException {
         assertThat(PromQuery.ofAlerts())
                 .filteredOn(
-                        query -> !query.expression().matches("(?s).*_(timer|outbox|partitions)_.*"))
+                        query ->
+                                !query.expression()
+                                        .matches("(?s).*_(timer|outbox|partitions|table)_.*"))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(query -> query.assertIsAnsweredBy(text));
     }

@@ -75,6 +75,7 @@ class RightsHttpTest {
             GET /v1/inspect/timers          | inspect
             GET /v1/inspect/entities        | inspect
             GET /v1/inspect/entity          | inspect
+            GET /v1/inspect/history         | inspect
             GET /v1/inspect/outboxes/{name} | inspect
             GET /v1/inspect/outboxes/{name}/dead-letters | inspect
             POST /v1/members/add            | operate

@@ -44,6 +44,13 @@ public record OutboxStatus(
         long deadLetters,
         Optional<Long> refilled) {
     /**
+     * Precedes the name of a table.
+     *
+     * @hidden
+     */
+    public static final String TABLE = "table.";
+
+    /**
      * A call of the handler that has not returned.
      *
      * @param subject what the call is for, such as {@code event 3/1207.0}
@@ -106,13 +113,21 @@ public record OutboxStatus(
                 0);
     }
 
+    /** The name of the {@code StateTable}; empty for an outbox. */
+    public Optional<String> table() {
+        return name.startsWith(TABLE)
+                ? Optional.of(name.substring(TABLE.length()))
+                : Optional.empty();
+    }
+
     /** Why the outbox is not being delivered, as a sentence; empty when it is. */
     public Optional<String> problem() {
         if (!handled) {
             return Optional.of("the leader's node has no handler, so the events are kept");
         }
         if (name.equals(Envelope.HELD)) return lastError;
-        if (stopped.isPresent()) return lastError.map(error -> "delivery has stopped: " + error);
+        String stop = table().isPresent() ? "it has stopped: " : "delivery has stopped: ";
+        if (stopped.isPresent()) return lastError.map(error -> stop + error);
         String slow = "the call for %s has not returned for %s s";
         return call.filter(Call::slow)
                 .map(c -> slow.formatted(c.subject(), c.ageMillis() / 1000))

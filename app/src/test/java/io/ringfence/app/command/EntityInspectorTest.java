@@ -9,8 +9,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.GroupHandle;
+import io.ringfence.ReadModel;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.TestMember;
@@ -23,12 +26,14 @@ import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.internal.store.EntityFiles;
 import io.ringfence.http.Chromium;
 import io.ringfence.http.OperatorHttp;
+import io.ringfence.http.PromQuery;
 import io.ringfence.internal.ReplicaFiles;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.PlacementMachine;
 import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
+import io.ringfence.table.StateTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -36,6 +41,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,22 +75,38 @@ class EntityInspectorTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    private static final PrometheusMeterRegistry METERS =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+
+    /** The tests from this one on take snapshots, which remove entries from the log. */
+    private static final int SNAPSHOTS = Integer.MAX_VALUE - 2;
+
     @TempDir private static Path root;
+    private static ReadModel model;
+    private static StateTable<Order.State> orders;
 
     private final Terminal terminal = new Terminal();
 
     @BeforeAll
     static void start() throws Exception {
         String[] seeds = {"127.0.0.1:" + TestPorts.free(), "127.0.0.1:" + TestPorts.free()};
+        model = new ReadModel(root.resolve("model"));
+        orders =
+                StateTable.of("orders", Order.class, model.source())
+                        .withHistory(Duration.ofDays(90));
         for (int i = 0; i < seeds.length; i++) {
             String node = SHOP.voters().get(i);
             HOSTS.add(
                     ReplicaSetup.of(SHOP, root.resolve(node))
                             .withOverrides(
-                                    ConfigFactory.parseString("ringfence.inspector = on")
+                                    ConfigFactory.parseString(
+                                                    "ringfence { inspector = on,"
+                                                            + " snapshots.tail-size = 0 }")
                                             .withFallback(TestSettings.PARTITIONS))
                             .withNode(node, seeds[i])
                             .withSeeds(seeds[0])
+                            .withTable(SHOP, orders)
+                            .withMetrics(METERS)
                             .start());
             SERVERS.add(OperatorHttp.start(HOSTS.get(i), "127.0.0.1", 0));
         }
@@ -109,6 +134,7 @@ class EntityInspectorTest {
     static void stop() {
         SERVERS.forEach(OperatorHttp::close);
         HOSTS.parallelStream().forEach(ReplicaHost::close);
+        model.close();
     }
 
     private static void submit(Order.Command command) {
@@ -235,9 +261,8 @@ class EntityInspectorTest {
                                 .containsExactly("Take"));
     }
 
-    /** Runs last, because the snapshot may remove entries from the log. */
     @Test
-    @org.junit.jupiter.api.Order(Integer.MAX_VALUE)
+    @org.junit.jupiter.api.Order(SNAPSHOTS)
     void idleEntitiesAreReadFromTheDiskAndAFailedReadIsUnavailable() {
         int partition = Partition.of("stock/u", 3);
         List<EntityFiles> files =
@@ -383,6 +408,7 @@ class EntityInspectorTest {
         Map.of(
                         "entity?kind=cart&key=1", "one of order, stock",
                         "entities", "one of order, stock",
+                        "history?kind=order&key=1&from=x", "from",
                         "entity?kind=order", "1 to 512 characters",
                         "entities?kind=order&from=7", "an earlier page",
                         "entities?kind=order&from=kA", "an earlier page",
@@ -392,6 +418,172 @@ class EntityInspectorTest {
                         (path, why) ->
                                 assertThat(get(400, "/v1/inspect/" + path).path("detail").asText())
                                         .contains(why));
+    }
+
+    private static String history(String key) {
+        return "/v1/inspect/history?kind=order&key=" + escaped(key);
+    }
+
+    private static void awaitTable() {
+        await(
+                () ->
+                        assertThat(get(200, "/v1/status").at("/tables/0/summary").asText())
+                                .isEqualTo("up to date"));
+    }
+
+    /** Adds the row with which a table has marked a gap, when the group had five partitions. */
+    private static void markGap(int partition) {
+        model.execute(
+                """
+                INSERT INTO orders_history (entry, time, metadata, gap) VALUES ('1/1', now(),
+                  '{"partition":%s,"partitions":5,"since":"2020-02-02T00:00:00Z"}', true)
+                """
+                        .formatted(partition));
+    }
+
+    @Test
+    void aTimelineHasTheDecisionsOfItsEntityAndTheGapsOfItsPartition() {
+        submit(new Order.Move("traced", Order.Status.PLACED));
+        awaitTable();
+        IntStream.range(0, 5).forEach(EntityInspectorTest::markGap);
+        submit(new Order.Expire("traced", 0));
+        await(
+                () ->
+                        assertThat(paged(history("traced") + "&limit=1", "kind"))
+                                .containsExactly("timer", "decision", "gap", "decision"));
+
+        List<JsonNode> rows = inspect(1, "history", "order", "traced");
+        assertThat(terminal.err()).contains("orders_history", "90 days");
+        assertThat(Stream.of("/timer", "/before/status", "/events/0/Moved/to", "/after/status"))
+                .map(path -> rows.get(0).at(path).asText())
+                .containsExactly("expiry", "PLACED", "EXPIRED", "EXPIRED");
+        assertThat(rows.get(2).path("since").asText()).startsWith("2020");
+        assertThat(Stream.of("/commandType", "/metadata/user", "/before"))
+                .map(path -> rows.get(3).at(path).asText())
+                .containsExactly("Move", "ann", "null");
+        assertThat(paged(history("traced") + "&limit=1&search=ann", "commandType"))
+                .containsExactly("Expire", "Move");
+
+        assertThat(get(404, "/v1/inspect/history?kind=stock&key=s").path("detail").asText())
+                .contains("withHistory");
+        inspect(0, "entity", "stock", "s");
+        assertThat(terminal.err())
+                .contains("the log has the entries since 20")
+                .doesNotContain("history");
+    }
+
+    @Test
+    void aPageOfLargeStatesIsBounded() {
+        model.execute(
+                """
+                INSERT INTO orders_history (key, entry, time, metadata, before, after, gap)
+                SELECT 'large', '1/1', now(), '{}', to_jsonb(repeat('😀', 70000)),
+                  to_jsonb(repeat('x', 60000)), true FROM generate_series(1, 9)
+                """);
+
+        JsonNode page = get(200, history("large") + "&search=missed");
+        assertThat(page.path("items")).hasSize(5);
+        assertThat(page.at("/items/0/before").asText()).hasSizeLessThan(5_000).endsWith("😀…");
+        assertThat(paged(history("large"), "kind")).filteredOn("missed"::equals).hasSize(9);
+    }
+
+    @Test
+    void aDatabaseThatHangsHoldsUpOnlyTimelines() throws SQLException {
+        awaitTable();
+        try (Connection sql = model.source().getConnection();
+                Statement lock = sql.createStatement()) {
+            sql.setAutoCommit(false);
+            lock.execute("LOCK TABLE orders_history");
+
+            assertThat(get(503, history(ODD) + "&timeout=200ms").path("detail").asText())
+                    .contains("orders_history cannot be read now");
+            assertThat(entity("order", ODD).path("history").asText()).isEqualTo("orders_history");
+        }
+    }
+
+    /** Runs last, because it drops the dead letters, which would prevent any freeze. */
+    @Test
+    @org.junit.jupiter.api.Order(SNAPSHOTS + 2)
+    void anOutageOfTheTableIsShownAndPausesNoClient() throws IOException {
+        awaitTable();
+        int port = SERVERS.get(0).port();
+        assertThat(terminal.run(port, "outbox", "drop", "messages.parked", "--all")).isZero();
+        model.execute("ALTER TABLE orders RENAME state TO hidden");
+        try {
+            submit(new Order.Move("late", Order.Status.PLACED));
+            await(
+                    () -> {
+                        assertThat(terminal.run(port, "status")).isZero();
+                        assertThat(terminal.out())
+                                .contains(
+                                        "table orders: failing in 1 of 3 partitions",
+                                        "behind, by",
+                                        "does not exist");
+                    });
+            assertThat(terminal.run(port, "outbox", "list")).isZero();
+            assertThat(terminal.out())
+                    .contains("table orders of shop-0: ")
+                    .doesNotContain("table.orders");
+            get(200, "/health/ready");
+            get(404, "/v1/inspect/outboxes/table.orders");
+
+            assertThat(
+                            terminal.run(
+                                    port,
+                                    "backup",
+                                    "--freeze",
+                                    "--drain-timeout=1s",
+                                    root.resolve("frozen").toString()))
+                    .isOne();
+            assertThat(terminal.err())
+                    .contains("tables have not caught up", "table orders of shop-")
+                    .doesNotContain("is frozen");
+        } finally {
+            model.execute("ALTER TABLE orders RENAME hidden TO state");
+        }
+        awaitTable();
+
+        String scrape = METERS.scrape();
+        assertThat(scrape)
+                .contains("ringfence_table_refill_compared")
+                .doesNotContain("table.orders");
+        assertThat(PromQuery.ofAlerts())
+                .filteredOn(query -> query.expression().contains("_table_"))
+                .hasSize(2)
+                .allSatisfy(query -> query.assertIsAnsweredBy(scrape));
+    }
+
+    @Test
+    @Tag("ci")
+    @org.junit.jupiter.api.Order(SNAPSHOTS + 1)
+    void thePageShowsATimelineThatIsOlderThanTwoSnapshots() throws Exception {
+        Optional<Path> program = Chromium.executable();
+        assumeThat(program).as("this test needs Chromium").isPresent();
+        awaitTable();
+        for (int i = 0; i < 2; i++) {
+            done(partitions(0).mark(Partition.of("order/" + ODD, 3), TIMEOUT));
+        }
+        await(() -> assertThat(entity("order", ODD).path("items")).isEmpty());
+        try (Chromium browser = Chromium.start(program.orElseThrow())) {
+            browser.open(SERVERS.get(1).urlAt("127.0.0.1") + "/");
+            browser.await("document.querySelector('#entity-kind option')");
+            browser.eval("document.querySelector('#entity-key').value = " + JSON.valueToTree(ODD));
+            browser.eval("document.querySelector('#find-entity button').click()");
+            browser.await("document.querySelector('#entity-views button')");
+            assertThat(browser.eval("document.querySelector('#inspected').innerText"))
+                    .contains("0 recent entries", "the entries since");
+
+            browser.eval("document.querySelector('[data-route=history]').click()");
+            browser.await("document.querySelector('#items [data-label=After]')");
+            assertThat(browser.eval("document.querySelector('#inspector').innerText"))
+                    .contains("order/" + ODD, "Place", "PLACED", "ann", "90 days");
+            assertThat(browser.eval("document.querySelectorAll('#inspector img').length"))
+                    .isEqualTo("0");
+            assertThat(browser.eval("document.querySelector('#tables').innerText"))
+                    .contains("orders");
+            assertThat(browser.eval("document.querySelector('#views').innerText"))
+                    .doesNotContain("table.");
+        }
     }
 
     @Test

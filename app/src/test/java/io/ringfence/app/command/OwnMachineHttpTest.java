@@ -196,7 +196,8 @@ class OwnMachineHttpTest {
         String scrape = METERS.scrape();
 
         assertThat(PromQuery.ofAlerts())
-                .filteredOn(query -> !query.expression().matches("(?s).*(disk|partitions)_.*"))
+                .filteredOn(
+                        query -> !query.expression().matches("(?s).*(disk|partitions|table)_.*"))
                 .hasSizeGreaterThan(15)
                 .allSatisfy(query -> query.assertIsAnsweredBy(scrape));
     }

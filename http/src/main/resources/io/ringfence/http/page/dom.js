@@ -68,7 +68,8 @@ export function moment(millis) {
   const then = new Date(millis);
   const time = then.toLocaleTimeString("en-GB");
   if (then.toDateString() === new Date().toDateString()) return time;
-  return then.toLocaleDateString("en-GB", { day: "numeric", month: "short" }) + ", " + time;
+  const year = then.getFullYear() === new Date().getFullYear() ? undefined : "numeric";
+  return then.toLocaleDateString("en-GB", { day: "numeric", month: "short", year }) + ", " + time;
 }
 
 export const seconds = (millis, digits = 1) => (millis / 1000).toFixed(digits) + " s";

@@ -24,18 +24,31 @@ function row(outbox) {
 
 export const isMessages = outbox => outbox.name.startsWith("to.");
 
+const where = o => (o.group ?? "this partition") + (isMessages(o) ? " " + o.name : "");
+const sentences = (all, text) => byText(all.filter(text).map(o => [where(o), text(o)]));
+
+function problemNotes(all) {
+  const problems = sentences(all, o => o.problem);
+  const more = problems.length - PROBLEMS_MAX;
+  return [...problems.slice(0, PROBLEMS_MAX).map(text => el("span", { class: "bad" }, text)),
+    ...(more > 0 ? ["And " + more + " more, which ringfence outbox list shows."] : [])];
+}
+
+/** The outboxes include the status of each table of states in each partition. */
+function showTables(tables, outboxes) {
+  show("tables", tables.length > 0);
+  table("tables", ["Table", "State"], [{ rows: tables.map(({ name, summary }) => ({
+    replica: null, away: false, notes: problemNotes(outboxes.filter(o => o.table?.name === name)),
+    cells: [el("th", { scope: "row" }, name), el("td", {}, summary)] })) }]);
+}
+
 /** One outbox in all partitions, with a note for each problem. */
 function sumRow([name, all]) {
   const sum = field => all.reduce((total, o) => total + (o[field] ?? 0), 0);
-  const where = o => o.group + (isMessages(o) ? " " + o.name : "");
-  const sentences = text => byText(all.filter(text).map(o => [where(o), text(o)]));
-  const problems = sentences(o => o.problem);
-  const dead = sentences(o => o.deadLetters && many(o.deadLetters, ...LETTERS));
+  const dead = sentences(all, o => o.deadLetters && many(o.deadLetters, ...LETTERS));
   const stopped = all.filter(o => o.stopped).length;
-  const more = problems.length - PROBLEMS_MAX;
   return { replica: null, away: false,
-    notes: [...problems.slice(0, PROBLEMS_MAX).map(text => el("span", { class: "bad" }, text)),
-      ...(more > 0 ? ["And " + more + " more, which ringfence outbox list shows."] : []),
+    notes: [...problemNotes(all),
       ...(dead.length ? [el("span", { class: "warn" }, dead.join(" "))] : [])],
     cells: [
       el("th", { scope: "row" }, name), el("td", {}, count(sum("events"))),
@@ -52,18 +65,19 @@ function showTimers(timers, rest) {
 }
 
 /** The sums over the partitions that answer. */
-export function showAllEffects({ timers, outboxes, unanswered }) {
+export function showAllEffects({ timers, outboxes, tables = [], unanswered }) {
   show("effects", true);
   showTimers(timers, unanswered.length
     ? " These figures lack " + unanswered.map(p => p.name).join(", ") + "." : "");
   const byName = new Map();
-  for (const each of outboxes) {
+  for (const each of outboxes.filter(o => !o.table)) {
     const name = isMessages(each) ? "messages between partitions" : each.name;
     byName.set(name, [...byName.get(name) ?? [], each]);
   }
-  show("outboxes", outboxes.length > 0);
+  show("outboxes", byName.size > 0);
   table("outboxes", COLUMNS.with(3, "Stopped"),
     [{ rows: [...byName].sort(([a], [b]) => a.localeCompare(b)).map(sumRow) }]);
+  showTables(tables, outboxes);
   showRepairs(outboxes);
 }
 
@@ -75,6 +89,8 @@ export function showEffects(replicas) {
   if (!leader?.timers) return;
   const { timers, outboxes } = leader;
   showTimers(timers, "");
-  show("outboxes", outboxes.length > 0);
-  table("outboxes", COLUMNS, [{ rows: outboxes.map(row) }]);
+  const rows = outboxes.filter(o => !o.table).map(row);
+  show("outboxes", rows.length > 0);
+  table("outboxes", COLUMNS, [{ rows }]);
+  showTables(outboxes.flatMap(o => o.table ?? []), outboxes);
 }

@@ -1,5 +1,5 @@
 // The inspector. It reads only when it is asked to, and shows users' data only as text.
-import { button, byId, count, el, many, moment, setText, show, table } from "./dom.js";
+import { button, byId, count, el, many, moment, setText, show, span, table } from "./dom.js";
 import { isMessages } from "./effects.js";
 import { LETTERS, byText, hasFailed, report, request, whyNot } from "./requests.js";
 
@@ -25,6 +25,8 @@ const dead = name => ({ title: "Dead letters of " + name, outbox: name,
   columns: ["Id", "Given up", "Event", "Last error", "Actions"], row: e => letterRow(name, e) });
 const keys = (kind, prefix) => ({ ...STATE, title: "Keys", route: "entities", query: { kind, prefix } });
 const entity = (kind, key) => ({ ...ENTRIES, title: "Entity", route: "entity", query: { kind, key } });
+const timeline = (kind, key) => ({ title: "Timeline", route: "history", query: { kind, key },
+  row: historyRow, columns: ["Time", "Command", "Events", "Before", "After"] });
 
 /** The kinds of a group of entities. */
 let kinds = [];
@@ -72,6 +74,26 @@ function entryRow(e) {
     ...(e.received ? [] : ["acknowledged"]), "metadata"])]);
 }
 
+/** A row of a history. One without states is about the whole partition. */
+function historyRow(h) {
+  const warn = text => el("span", { class: "warn" }, text);
+  const when = el("th", { scope: "row", class: "nowrap", title: h.time }, moment(Date.parse(h.time)));
+  if (h.kind === "start" || h.kind === "gap") {
+    return row([when, el("td", { colspan: 4 }, warn(h.since
+      ? "Gap: decisions between " + moment(Date.parse(h.since)) + " and this time may be missing."
+      : "The history starts here. It lacks earlier decisions."))]);
+  }
+  const state = value => value === null ? el("td", { class: "quiet" }, "none") : cell(value);
+  const what = h.kind === "missed" ? warn("changed in a gap")
+    : h.timer === undefined ? h.commandType ?? "not recorded" : "timer " + h.timer;
+  const events = h.rejection !== undefined ? el("td", { class: "bad" }, "Rejected: " + h.rejection)
+    : h.events === null ? el("td", { class: "quiet" }, "not recorded") : cell(...[h.events].flat());
+  return row([when, el("td", { class: h.timer ? null : "nowrap" }, what, el("small", {}, "entry " + h.id)),
+    events, state(h.before), state(h.after)],
+    [...(h.gap ? [warn("Decisions of this entity are missing between these two states.")] : []),
+      ...notes(h, ["metadata"])]);
+}
+
 const HELD = "messages.held";
 
 const nameOf = partition => group === null ? "partition " + partition : group + "-" + partition;
@@ -108,15 +130,31 @@ function showEntity(e) {
   table("entity-parts", ["Part", "Time", "Value"], [{ rows: [row([header(state), none(), cell(e.state)]),
     ...e.timers.map(timer), ...rest(e.moreTimers, "timers"),
     ...e.messages.map(message), ...rest(e.moreMessages, "messages")] }]);
+  const { kind, key } = view.query;
+  const tab = (label, next) => button(label, () => choose(next), { "data-route": next.route });
+  byId("entity-views").replaceChildren(
+    ...(e.history ? [tab("Recent entries", view), tab("Timeline", timeline(kind, key))] : []));
+  showViews();
   show("entity", true);
 }
+
+/** What the list of an entity's entries, or its timeline, does not reach. */
+function reach({ entriesSince, history, table: source, retentionMillis, entity: id }) {
+  if (source) return " The table " + source + " keeps decisions for " + span(retentionMillis) + ".";
+  if (!id || !entriesSince) return "";
+  return " The log has the entries since " + moment(Date.parse(entriesSince))
+    + (history ? "; the timeline has earlier ones." : ". To keep earlier ones, give the kind a table with a history.");
+}
+
+/** A history outlasts a change of the number of partitions. */
+const namesPartitions = () => group !== null && view.route !== "history";
 
 /** Each row of a group with partitions starts with its partition. */
 function rowOf(item) {
   const { cells, notes: lines } = view.row(item);
   const partition = el("th", { scope: "row", class: "nowrap" }, nameOf(item.partition));
   const named = item.entity && view.row !== stateRow && view.route !== "entity";
-  return row(group === null ? cells : [partition, ...cells],
+  return row(namesPartitions() ? [partition, ...cells] : cells,
     named ? [el("small", {}, "entity ", entityLink(item.entity)), ...lines] : lines);
 }
 
@@ -177,7 +215,8 @@ function search(said = "") {
   total = undefined;
   unanswered = new Map();
   byId("items").replaceChildren();
-  show("entity", false);
+  // A timeline stays below its entity.
+  if (view.route !== "history") show("entity", false);
   return more(byId("search-text").value, null, said);
 }
 
@@ -207,12 +246,13 @@ async function more(text, from, said = "") {
 
 function showPage(page, text, said) {
   if ("value" in page) rows = [row([header("value"), cell(page.value)])];
-  const columns = group === null ? view.columns : ["Partition", ...view.columns];
+  const columns = namesPartitions() ? ["Partition", ...view.columns] : view.columns;
   if (rows.length) table("items", columns, [{ rows }]);
   const all = total === undefined ? "" : " of " + many(total, ...view.unit);
-  const shown = page.entity ? many(rows.length, "recent entry", "recent entries") : count(rows.length);
+  const shown = page.table ? many(rows.length, "row", "rows")
+    : page.entity ? many(rows.length, "recent entry", "recent entries") : count(rows.length);
   setText("inspected", said + (text.trim() ? "Found " : "Showing ") + shown + all
-    + (page.at ? (page.entity ? ", up to entry " : ", after entry ") + page.at : "") + "."
+    + (page.at ? (page.entity ? ", up to entry " : ", after entry ") + page.at : "") + "." + reach(page)
     + byText(unanswered).map(text => " The result lacks " + text).join(""));
   if (unanswered.size) byId("inspected").className = "bad";
   const actions = byId("actions");
@@ -233,6 +273,9 @@ function showPath() {
 function showViews() {
   byId("views").replaceChildren(...views.map(each => button(each.title, () => choose(each),
     { "aria-pressed": String(each.title === view?.title) })));
+  for (const tab of byId("entity-views").children) {
+    tab.setAttribute("aria-pressed", String(tab.dataset.route === view?.route));
+  }
 }
 
 function showKinds(next) {
@@ -249,8 +292,8 @@ export function showInspector(status) {
   group = status.partitioned ? status.group : null;
   showKinds(status.kinds ?? []);
   // There is an outbox for the messages to each partition.
-  const names = (status.outboxes ?? []).filter(o => group === null || !isMessages(o) || o.problem)
-    .map(o => o.name);
+  const names = (status.outboxes ?? [])
+    .filter(o => !o.table && (group === null || !isMessages(o) || o.problem)).map(o => o.name);
   const outboxes = [...new Set(names.sort())].flatMap(name => [waiting(name), dead(name)]);
   const next = [ENTRIES, STATE, ...(status.timers ? [TIMERS] : []), ...outboxes];
   if (next.map(v => v.title).join() === views.map(v => v.title).join()) return;

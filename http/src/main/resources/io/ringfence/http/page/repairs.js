@@ -5,6 +5,9 @@ import { LETTERS, hasFailed, report, request, whyNot } from "./requests.js";
 const ACCEPT = { label: "Resume the stopped outboxes", path: "accept",
   verb: "resumed", unit: ["outbox", "outboxes"],
   question: "Resume all stopped outboxes as they are? Whatever was lost stays lost." };
+const refill = name => ({ label: "Refill the table " + name, path: "table." + name + "/accept",
+  verb: "started", unit: ["refill", "refills"],
+  question: "Replace all rows of the table " + name + " by this group's entities?" });
 const retry = name => ({ label: "Retry the dead letters of " + name,
   path: name + "/dead-letters/retry?all=true", verb: "retried", unit: LETTERS });
 const drop = name => ({ label: "Drop the dead letters of " + name,
@@ -32,7 +35,11 @@ async function perform({ path, verb, unit, question }) {
 /** The buttons are replaced only when they change, so that they keep the focus. */
 export function showRepairs(outboxes) {
   const dead = new Set(outboxes.filter(o => o.deadLetters).map(o => o.name).sort());
-  const repairs = [...(outboxes.some(o => o.stopped) ? [ACCEPT] : []),
+  const stopped = outboxes.filter(o => o.stopped);
+  const tables = [...new Set(stopped.flatMap(o => o.table?.name ?? []).sort())];
+  const accept = tables.length ? { ...ACCEPT, question: ACCEPT.question
+    + " This also replaces all rows of the tables " + tables.join(", ") + "." } : ACCEPT;
+  const repairs = [...(stopped.some(o => !o.table) ? [accept] : []), ...tables.map(refill),
     ...[...dead].flatMap(name => [retry(name), drop(name)])];
   const labels = repairs.map(r => r.label).join();
   if (labels === shown) return;

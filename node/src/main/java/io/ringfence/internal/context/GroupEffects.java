@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  */
 public final class GroupEffects {
     /** Precedes the name of a table of states, which has a status like that of an outbox. */
-    public static final String TABLE = "table.";
+    public static final String TABLE = OutboxStatus.TABLE;
 
     private record Failure(int count, String error, Optional<String> stopped) {}
 

@@ -86,6 +86,7 @@ record EntityListings(
         ObjectNode result =
                 named(id).put("exists", stored != null).put("at", applied.at().toString());
         result.put("digest", stored == null ? null : StoredEntity.of(stored).digest());
+        result.put("entriesSince", EntryJson.time(sinceMillis()));
         result.set("state", state(id, stored));
         ObjectNode timers =
                 page.beside()
@@ -95,6 +96,11 @@ record EntityListings(
                                 json::of);
         result.put("moreTimers", timers.hasNonNull("next")).set("timers", timers.get("items"));
         return result.setAll(entries(id, page));
+    }
+
+    /** The time from which the log has all entries. */
+    private long sinceMillis() {
+        return log.size() == 0 ? log.stampMillis() : log.stampAt(log.base().index().next());
     }
 
     private ObjectNode entries(String id, Page page) {

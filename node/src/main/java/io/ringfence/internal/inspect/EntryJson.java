@@ -240,7 +240,7 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
         return json;
     }
 
-    private static String time(long millis) {
+    static String time(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
 }

@@ -202,6 +202,7 @@ public final class Inspector {
     private String known(Listing listing) {
         if (shared.published().state().isEmpty()) throw recovering();
         return shared.effects().status().outboxes().stream()
+                .filter(each -> each.table().isEmpty())
                 .map(OutboxStatus::name)
                 .filter(listing.name()::equals)
                 .findFirst()

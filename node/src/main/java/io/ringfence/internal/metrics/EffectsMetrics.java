@@ -16,8 +16,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The metrics of timers and outboxes. Those of an outbox appear with its handler or its first
- * event. Beyond {@link EffectsLimits#OUTBOXES_MAX} names, those of unused outboxes are removed.
+ * The metrics of timers, outboxes and tables. Those of an outbox appear with its handler or its
+ * first event. Beyond {@link EffectsLimits#OUTBOXES_MAX} names, those of unused outboxes are
+ * removed.
  */
 public final class EffectsMetrics {
     private final MeterFactory meters;
@@ -98,7 +99,37 @@ public final class EffectsMetrics {
         return outboxes.apply(outbox).call().map(OutboxStatus.Call::ageMillis).orElse(0L);
     }
 
+    private OutboxMeters registerTable(String name) {
+        MeterFactory own = meters.with("table", name.substring(OutboxStatus.TABLE.length()));
+        List<Gauge> gauges =
+                List.of(
+                        own.gauge(
+                                "ringfence.table.lag.entries",
+                                "Entries that the table lacks; at least 1 unless it is up to date.",
+                                () -> outboxes.apply(name).events()),
+                        own.gauge(
+                                "ringfence.table.lag",
+                                "seconds",
+                                "The age of the oldest of these entries, or 0.",
+                                () -> outboxes.apply(name).ageMillis() / 1e3),
+                        own.gauge(
+                                "ringfence.table.refill.compared",
+                                "Rows and entities that the running refill has compared, or NaN.",
+                                () ->
+                                        outboxes.apply(name)
+                                                .refilled()
+                                                .map(Long::doubleValue)
+                                                .orElse(Double.NaN)),
+                        own.gauge(
+                                "ringfence.table.stopped",
+                                "1 while the table waits for an operator to accept its position.",
+                                () -> outboxes.apply(name).stopped().isPresent() ? 1 : 0));
+        return new OutboxMeters(
+                gauges, own.counter("ringfence.table.failures", "Attempts to write that failed."));
+    }
+
     private OutboxMeters register(String outbox) {
+        if (outbox.startsWith(OutboxStatus.TABLE)) return registerTable(outbox);
         MeterFactory own = meters.with("outbox", outbox);
         List<Gauge> gauges =
                 List.of(

@@ -46,7 +46,7 @@ public final class TablePositions {
         this.transactions = transactions(table, timeouts);
     }
 
-    private static FenceTable transactions(TableDefinition<?> table, SqlTimeouts timeouts) {
+    static FenceTable transactions(TableDefinition<?> table, SqlTimeouts timeouts) {
         return new FenceTable(table.database(), TABLE, COLUMNS, "", timeouts);
     }
 
@@ -168,6 +168,15 @@ public final class TablePositions {
         } catch (JsonProcessingException e) {
             throw new SQLException("a row of " + TABLE + " is invalid: delete it", e);
         }
+    }
+
+    /** The last entry that the table has of that entity's partition, if it has a position. */
+    static Optional<EntryId> reached(Connection sql, TableDefinition<?> table, String id)
+            throws SQLException {
+        List<TablePosition> first = read(sql, "name = ?", row(table, 0));
+        if (first.isEmpty()) return Optional.empty();
+        String own = row(table, Partition.of(id, first.get(0).partitions()));
+        return read(sql, "name = ?", own).stream().map(TablePosition::entry).findAny();
     }
 
     /** See {@code StateTable.await}. */

@@ -13,11 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 
 /**
- * Freezes a group of entities for {@code backup --freeze}, and waits for its messages and outboxes.
- * Closing undoes that freeze, unless the backup was saved.
+ * Freezes a group of entities for {@code backup --freeze}, and waits for its messages, outboxes and
+ * tables. Closing undoes that freeze, unless the backup was saved.
  */
 public final class GroupFreeze implements AutoCloseable {
     private static final String UNFREEZE = "/v1/partitions/unfreeze";
@@ -51,7 +52,7 @@ public final class GroupFreeze implements AutoCloseable {
     }
 
     /**
-     * @param limit how long messages and outboxes may take to drain
+     * @param limit how long messages, outboxes and tables may take to drain
      */
     GroupFreeze(BackupCommand command, Duration limit) {
         this.command = command;
@@ -60,7 +61,7 @@ public final class GroupFreeze implements AutoCloseable {
     }
 
     /** Pauses no client if the outboxes are already known to need an operator. */
-    void start() {
+    void start() throws InterruptedException {
         JsonNode outboxes = get("/v1/outboxes");
         if (!command.hasPartitions()) throw notOfEntities();
         JsonNode group = get("/v1/partitions");
@@ -69,7 +70,7 @@ public final class GroupFreeze implements AutoCloseable {
         if (!outboxes.path("unanswered").isEmpty()) {
             throw refusal("not all partitions serve", outboxes);
         }
-        requireDrainable(outboxes);
+        await("tables have not caught up", GroupFreeze::unsteadyTables);
         synchronized (this) {
             // An earlier backup may depend on the freeze.
             undoes = !inherited;
@@ -89,22 +90,51 @@ public final class GroupFreeze implements AutoCloseable {
 
     /** The partitions answer at different moments, so only their snapshots give certainty. */
     void awaitDrained() throws InterruptedException {
+        await("messages, outboxes and tables have not drained", GroupFreeze::undrained);
+    }
+
+    /** A refill or an outage may take long, and clients need not pause for it. */
+    private static List<String> unsteadyTables(JsonNode outboxes) {
+        return OutboxCommands.select(outboxes, true).stream()
+                .filter(
+                        each ->
+                                each.hasNonNull("problem")
+                                        || each.path("table").hasNonNull("refilled"))
+                .map(each -> "waiting for the " + OutboxCommands.lag(each))
+                .toList();
+    }
+
+    private static List<String> undrained(JsonNode outboxes) {
+        List<String> left = new ArrayList<>();
+        long events =
+                OutboxCommands.select(outboxes, false).stream()
+                        .mapToLong(each -> each.path("events").asLong())
+                        .sum();
+        if (events > 0) left.add("%,d messages and events are left".formatted(events));
+        for (JsonNode each : OutboxCommands.select(outboxes, true)) {
+            if (each.path("events").asLong() > 0)
+                left.add("waiting for the " + OutboxCommands.lag(each));
+        }
+        return left;
+    }
+
+    /** Waits until all partitions answer, and {@code pending} finds nothing in their outboxes. */
+    private void await(String failure, Function<JsonNode, List<String>> pending)
+            throws InterruptedException {
         Deadline end = Deadline.in(limit);
         Deadline report = Deadline.in(Duration.ofSeconds(1));
         while (true) {
             JsonNode outboxes = get("/v1/outboxes");
             requireDrainable(outboxes);
-            long left = outboxes.findValues("events").stream().mapToLong(JsonNode::asLong).sum();
-            if (left == 0 && outboxes.path("unanswered").isEmpty()) return;
+            List<String> left = pending.apply(outboxes.path("outboxes"));
+            if (left.isEmpty() && outboxes.path("unanswered").isEmpty()) return;
             if (end.isOver()) {
                 throw refusal(
-                        "messages and outboxes have not drained within "
-                                + limit.toSeconds()
-                                + " s (--drain-timeout)",
+                        failure + " within " + limit.toSeconds() + " s (--drain-timeout)",
                         outboxes);
             }
-            if (report.isOver()) {
-                command.console.err().printf("%,d messages and events are left%n", left);
+            if (report.isOver() && !left.isEmpty()) {
+                command.console.err().println(left.get(0));
                 report = Deadline.in(Duration.ofSeconds(1));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -124,7 +154,10 @@ public final class GroupFreeze implements AutoCloseable {
                                 + " run ringfence outbox drop for each",
                         outboxes);
             }
-            if (each.path("stopped").isTextual()) throw refusal("an outbox has stopped", outboxes);
+            if (each.path("stopped").isTextual()) {
+                throw refusal(
+                        (each.has("table") ? "a table" : "an outbox") + " has stopped", outboxes);
+            }
         }
     }
 
@@ -136,7 +169,11 @@ public final class GroupFreeze implements AutoCloseable {
         reasons.addAll(OutboxCommands.problems(outboxes.path("outboxes")));
         for (JsonNode each : outboxes.path("outboxes")) {
             long events = each.path("events").asLong();
-            if (events > 0) reasons.add(OutboxCommands.title(each) + ": " + events + " waiting");
+            if (events == 0) continue;
+            reasons.add(
+                    each.has("table")
+                            ? OutboxCommands.lag(each)
+                            : OutboxCommands.title(each) + ": " + events + " waiting");
         }
         String shown = String.join("; ", reasons.subList(0, Math.min(reasons.size(), REASONS_MAX)));
         return new CommandFailure(

@@ -9,6 +9,7 @@ import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,11 @@ import picocli.CommandLine.Parameters;
                 "Shows the entries, the state, the timers and the outboxes of a running replica, or"
                         + " of all partitions, as one line of JSON for each item.",
         // Not in CommandTree, for which they would have to be public.
-        subcommands = {InspectCommands.Entities.class, InspectCommands.Entity.class},
+        subcommands = {
+            InspectCommands.Entities.class,
+            InspectCommands.Entity.class,
+            InspectCommands.History.class
+        },
         synopsisSubcommandLabel = "COMMAND")
 public final class InspectCommands {
     /** Reads pages until it has enough items. */
@@ -84,12 +89,40 @@ public final class InspectCommands {
             else if (shown == 0 && !page.has("value") && !page.has("entity")) {
                 console.err().println("nothing was found");
             }
+            printReach(page);
             unanswered.forEach(this::printMissing);
             return unanswered.isEmpty() ? Exit.OK : Exit.REJECTED;
         }
 
         private void printEntity(JsonNode page) {
             print(page.<ObjectNode>deepCopy().remove(List.of("items", "next", "unanswered")));
+        }
+
+        /** Says what the entries or the history of an entity lack. */
+        private void printReach(JsonNode page) {
+            String text;
+            if (page.has("retentionMillis")) {
+                text =
+                        "the table %s is at entry %s, and keeps decisions for %s"
+                                .formatted(
+                                        page.path("table").asText(),
+                                        page.path("at").asText("0/0"),
+                                        span(page.path("retentionMillis").asLong()));
+            } else if (page.has("entriesSince")) {
+                text =
+                        "the log has the entries since "
+                                + page.path("entriesSince").asText()
+                                + (page.hasNonNull("history")
+                                        ? "; inspect history shows earlier decisions"
+                                        : "");
+            } else return;
+            console.err().println(Table.plain(text));
+        }
+
+        private static String span(long millis) {
+            Duration span = Duration.ofMillis(millis);
+            if (span.toDays() > 1) return span.toDays() + " days";
+            return span.toHours() > 1 ? span.toHours() + " hours" : span.toSeconds() + " s";
         }
 
         private void printMissing(String partition, String reason) {
@@ -167,7 +200,7 @@ public final class InspectCommands {
             description =
                     "Shows the state, the timers and the messages of one entity, and then its"
                             + " entries, the newest first.")
-    static final class Entity extends Listing {
+    static class Entity extends Listing {
         @Parameters(index = "0", paramLabel = "KIND", description = "The name of the kind.")
         private String kind;
 
@@ -176,7 +209,23 @@ public final class InspectCommands {
 
         @Override
         String route() {
-            return "entity?kind=" + NodeCalls.escaped(kind) + "&key=" + NodeCalls.escaped(key);
+            return "entity" + query();
+        }
+
+        final String query() {
+            return "?kind=" + NodeCalls.escaped(kind) + "&key=" + NodeCalls.escaped(key);
+        }
+    }
+
+    @Command(
+            name = "history",
+            description =
+                    "Shows the decisions of one entity from the history of its kind's table, with"
+                            + " the states before and after, the newest first.")
+    static final class History extends Entity {
+        @Override
+        String route() {
+            return "history" + query();
         }
     }
 

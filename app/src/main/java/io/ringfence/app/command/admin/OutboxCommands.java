@@ -10,6 +10,7 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.effects.Envelope;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,21 @@ public final class OutboxCommands {
 
     static String title(JsonNode outbox) {
         String partition = outbox.has("group") ? " of " + outbox.path("group").asText() : "";
+        if (outbox.has("table")) return "table " + outbox.at("/table/name").asText() + partition;
         return "outbox " + outbox.path("name").asText() + partition;
+    }
+
+    /** A list of outboxes also contains the tables of states. Returns those, or all the others. */
+    static List<JsonNode> select(JsonNode outboxes, boolean tables) {
+        List<JsonNode> selected = new ArrayList<>();
+        for (JsonNode each : outboxes) {
+            if (each.has("table") == tables) selected.add(each);
+        }
+        return selected;
+    }
+
+    static String lag(JsonNode table) {
+        return Table.plain(title(table) + ": " + table.at("/table/summary").asText());
     }
 
     /** One line for each leader task that has not returned after its epoch. */
@@ -90,8 +105,8 @@ public final class OutboxCommands {
     @Command(
             name = "list",
             description =
-                    "Lists the outboxes that contain events or have a handler, with their last"
-                            + " errors.")
+                    "Lists the outboxes that contain events or have a handler, and the tables of"
+                            + " states, with their last errors.")
     public static final class ListAll extends OutboxCommand {
         @Override
         public Integer call() {
@@ -102,8 +117,10 @@ public final class OutboxCommands {
                 silent.add(each.path("name").asText() + " (" + each.path("reason").asText() + ")");
             }
             List<String> lines = new ArrayList<>();
-            if (!outboxes.isEmpty()) lines.addAll(table(outboxes).lines());
+            List<JsonNode> queues = select(outboxes, false);
+            if (!queues.isEmpty()) lines.addAll(table(queues).lines());
             else if (silent.isEmpty()) lines.add("no outbox contains events or has a handler");
+            select(outboxes, true).forEach(table -> lines.add(lag(table)));
             lines.addAll(problems(outboxes));
             printResult(response, String.join(System.lineSeparator(), lines));
             if (silent.isEmpty()) return Exit.OK;
@@ -112,8 +129,8 @@ public final class OutboxCommands {
                     Table.plain("these partitions did not answer: " + String.join(", ", silent)));
         }
 
-        private static Table table(JsonNode outboxes) {
-            boolean partitioned = outboxes.path(0).has("group");
+        private static Table table(List<JsonNode> outboxes) {
+            boolean partitioned = outboxes.get(0).has("group");
             List<Table.Column> columns = new ArrayList<>(List.of(text("OUTBOX")));
             if (partitioned) columns.add(text("PARTITION"));
             Stream.of("EVENTS", "BYTES", "NEXT", "WAITING", "CALL")
@@ -197,7 +214,9 @@ public final class OutboxCommands {
         }
 
         private static String accepted(String names) {
-            return "accepted the position of " + Table.plain(names) + "; delivery continues";
+            String next =
+                    names.contains(OutboxStatus.TABLE) ? "the table refills" : "delivery continues";
+            return "accepted the position of " + Table.plain(names) + "; " + next;
         }
     }
 

@@ -37,7 +37,7 @@ record PartitionsBackup(BackupCommand command, Path directory, Optional<GroupFre
     int save() throws InterruptedException {
         try {
             requireEmpty();
-            freeze.ifPresent(GroupFreeze::start);
+            if (freeze.isPresent()) freeze.get().start();
             for (int attempt = 1; ; attempt++) {
                 try {
                     return saveOnce();

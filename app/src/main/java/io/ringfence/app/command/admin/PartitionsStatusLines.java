@@ -35,6 +35,14 @@ final class PartitionsStatusLines {
         List<String> lines = new ArrayList<>(summary(cluster.path("health")));
         lines.add("");
         lines.addAll(table.lines());
+        for (JsonNode each : cluster.path("tables")) {
+            lines.add(
+                    Table.plain(
+                            "table "
+                                    + each.path("name").asText()
+                                    + ": "
+                                    + each.path("summary").asText()));
+        }
         lines.addAll(remarks);
         return lines;
     }

@@ -20,6 +20,7 @@ import io.ringfence.internal.inspect.Inspector;
 import io.ringfence.internal.inspect.Listing;
 import io.ringfence.internal.inspect.Listing.Kind;
 import io.ringfence.internal.inspect.Page;
+import io.ringfence.internal.inspect.Timeline;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.StateUnavailable;
 import java.time.Duration;
@@ -48,6 +49,9 @@ public final class InspectorRoutes {
     private final OperatedGroup<?, ?> group;
     private final Source source;
 
+    /** Reads the history of the entity that a listing names. */
+    private final Source history;
+
     /** The kinds of entity; empty except at the address of a whole group of entities. */
     private final List<String> kinds;
 
@@ -55,6 +59,8 @@ public final class InspectorRoutes {
         this.group = group;
         this.kinds = List.of();
         this.source = InspectorRoutes::readOwn;
+        // Without kinds, a request for an entity is refused before it is read.
+        this.history = source;
     }
 
     /** The inspector must be on at this node too, because its server reveals the data. */
@@ -67,6 +73,22 @@ public final class InspectorRoutes {
         this.kinds = hosted.kindNames();
         EachPartition each = new EachPartition(name, hosted);
         this.source = (own, listing, request) -> readAll(each, listing, request, settings);
+        this.history = (own, listing, request) -> readHistory(hosted, listing, request, settings);
+    }
+
+    private static CompletionStage<ObjectNode> readHistory(
+            HostedPartitions<?, ?> hosted,
+            Listing listing,
+            Request request,
+            HttpSettings settings) {
+        String kind = EntityIds.kind(listing.name());
+        String none =
+                "this node has no history of the kind "
+                        + kind
+                        + ": give it a StateTable with withHistory";
+        return hosted.timeline(kind)
+                .orElseThrow(() -> new Refusal(Problem.rejected(404, none)))
+                .read(listing.name(), page(request, listing), Requests.timeout(request, settings));
     }
 
     private CompletionStage<ObjectNode> readAll(
@@ -82,7 +104,13 @@ public final class InspectorRoutes {
         EntitiesInspector entities = new EntitiesInspector(all);
         return switch (listing.kind()) {
             case ENTITIES -> entities.keys(listing, first);
-            case ENTITY -> entities.entity(listing, page(request, listing));
+            case ENTITY -> {
+                Optional<Timeline> timeline =
+                        each.hosted().timeline(EntityIds.kind(listing.name()));
+                String table = timeline.map(Timeline::source).orElse(null);
+                yield entities.entity(listing, page(request, listing))
+                        .thenApply(entity -> entity.put("history", table));
+            }
             case STATE -> entities.state(listing, page(request, listing));
             default -> all.read(listing, first, from);
         };
@@ -112,19 +140,25 @@ public final class InspectorRoutes {
         on(routes, "timers", Kind.TIMERS);
         on(routes, "entities", Kind.ENTITIES);
         on(routes, "entity", Kind.ENTITY);
+        on(routes, "history", Kind.ENTITY, history);
         on(routes, "outboxes/" + Routes.NAME, Kind.OUTBOX);
         on(routes, "outboxes/" + Routes.NAME + "/dead-letters", Kind.DEAD_LETTERS);
     }
 
     private void on(Routes routes, String path, Kind kind) {
+        on(routes, path, kind, source);
+    }
+
+    private void on(Routes routes, String path, Kind kind, Source from) {
         routes.on(
                 "GET",
                 "/v1/inspect/" + path,
                 Access.INSPECT,
-                (request, outbox) -> inspect(request, kind, outbox));
+                (request, outbox) -> inspect(request, kind, outbox, from));
     }
 
-    private CompletionStage<Response> inspect(Request request, Kind kind, String outbox) {
+    private CompletionStage<Response> inspect(
+            Request request, Kind kind, String outbox, Source from) {
         Inspector own =
                 group.handle()
                         .inspector()
@@ -143,7 +177,7 @@ public final class InspectorRoutes {
                     default -> PercentEncoding.decode("outbox", outbox);
                 };
         try {
-            return Refusal.validated(() -> source.read(own, new Listing(kind, name), request))
+            return Refusal.validated(() -> from.read(own, new Listing(kind, name), request))
                     .thenApply(InspectorRoutes::respond)
                     .exceptionally(failure -> problem(kind, failure.getCause()).response());
         } catch (RejectedExecutionException e) {

@@ -14,7 +14,15 @@ final class DeliveryHealth {
     /** Failures degrade the health once they have delayed an event for this long. */
     private static final long DELAYED_MILLIS = 10_000;
 
+    /** A table tries again every second. On an idle group no entry waits, whose age would tell. */
+    private static final int TABLE_FAILURES_MAX = 10;
+
     private DeliveryHealth() {}
+
+    /** Neither a refill nor a brief outage is a failure. */
+    static boolean fails(OutboxStatus table) {
+        return table.failures() >= TABLE_FAILURES_MAX || cause(table).isPresent();
+    }
 
     /** Only a node that leads has calls and failures. */
     static List<String> blockedOutboxes(List<ReplicaStatus> replicas) {
@@ -34,7 +42,8 @@ final class DeliveryHealth {
         }
         boolean failing = outbox.failures() > 0 && outbox.ageMillis() >= DELAYED_MILLIS;
         if (!failing) return Optional.empty();
-        return Optional.of("failing, an event has waited for " + seconds(outbox.ageMillis()));
+        String what = outbox.table().isPresent() ? "an entry" : "an event";
+        return Optional.of("failing, " + what + " has waited for " + seconds(outbox.ageMillis()));
     }
 
     private static String stop(String kind) {

@@ -26,9 +26,12 @@ final class PartitionsHealth {
     private String firstHeld = "";
 
     PartitionsHealth(List<PartitionStatus> partitions, List<ReplicaStatus> table) {
+        List<TableStatus> tables = TableStatus.of(partitions);
         for (PartitionStatus each : partitions) {
             if (each.leader().isEmpty()) {
                 add("No leader responds", each.name(), "see ringfence partitions");
+            } else {
+                tables.forEach(own -> checkTable(own.name(), each));
             }
             each.replicas().forEach(replica -> check(replica, each.name()));
             each.outboxes().forEach(outbox -> check(outbox, each.name()));
@@ -56,7 +59,30 @@ final class PartitionsHealth {
         }
     }
 
+    private void checkTable(String name, PartitionStatus partition) {
+        String subject = "The table " + name;
+        OutboxStatus own =
+                partition.outboxes().stream()
+                        .filter(each -> each.table().filter(name::equals).isPresent())
+                        .findAny()
+                        .orElse(null);
+        if (own == null) {
+            add(subject + " is not written", partition.name(), "add it on every node");
+        } else if (own.stopped().isPresent()) {
+            add(
+                    subject + " has stopped",
+                    partition.name(),
+                    "ringfence outbox list shows what to do");
+        } else if (DeliveryHealth.fails(own)) {
+            add(
+                    subject + " cannot be written",
+                    partition.name(),
+                    "correct the cause that ringfence outbox list shows");
+        }
+    }
+
     private void check(OutboxStatus outbox, String place) {
+        if (outbox.table().isPresent()) return;
         String name = outbox.name();
         boolean messages = Envelope.isToPartition(name);
         if (name.equals(Envelope.HELD)) {

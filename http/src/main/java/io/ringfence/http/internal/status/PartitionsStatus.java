@@ -80,6 +80,10 @@ public record PartitionsStatus(
         problems.addAll(0, down.stream().map(node -> DOWN.formatted(node, node)).toList());
         List<String> sentences = new ArrayList<>(problems);
         sentences.add(0, placement.get("summary").toString());
+        for (TableStatus each : TableStatus.of(partitions)) {
+            if (each.refilled().isEmpty()) continue;
+            sentences.add("Table " + each.name() + ": " + each.summary());
+        }
         List<String> warnings = GroupHealth.warnings(table);
         warnings.addAll(GroupHealth.sentences(strangers, false));
         if (!warnings.isEmpty()) sentences.add("Warning: " + String.join("; ", warnings));
@@ -140,6 +144,7 @@ public record PartitionsStatus(
                 .and("lastFailover", lastFailover())
                 .and("timers", JsonObject.with("count", timers).and("lateMillis", late))
                 .and("outboxes", outboxes)
+                .and("tables", tables())
                 .and("overdueTasks", overdueTasks())
                 .and("unanswered", unanswered);
     }
@@ -149,6 +154,7 @@ public record PartitionsStatus(
         Map<String, Map<String, Long>> outboxes = new TreeMap<>();
         for (PartitionStatus partition : partitions) {
             for (OutboxStatus each : partition.outboxes()) {
+                if (each.table().isPresent()) continue;
                 Map<String, Long> sums =
                         outboxes.computeIfAbsent(each.name(), any -> new TreeMap<>());
                 sums.merge("events", each.events(), Long::sum);
@@ -156,7 +162,12 @@ public record PartitionsStatus(
             }
         }
         return health().and("timers", effects().mapToLong(EffectsStatus::timers).sum())
-                .and("outboxes", outboxes);
+                .and("outboxes", outboxes)
+                .and("tables", tables());
+    }
+
+    private List<JsonObject> tables() {
+        return TableStatus.of(partitions).stream().map(TableStatus::json).toList();
     }
 
     private Stream<ReplicaStatus> leaders() {
@@ -212,6 +223,7 @@ public record PartitionsStatus(
         if (replicas().anyMatch(ReplicaStatus::reachable)) {
             body.put("rules", ReleaseJson.of(table, replicas().toList()));
         }
+        body.put("tables", tables());
         body.put("partitions", partitions.stream().map(PartitionsStatus::cluster).toList());
         return body;
     }

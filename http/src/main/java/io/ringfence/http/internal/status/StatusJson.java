@@ -122,19 +122,22 @@ public final class StatusJson {
     }
 
     private static Map<String, Object> of(OutboxStatus outbox) {
-        return JsonObject.with("name", outbox.name())
-                .and("events", outbox.events())
-                .and("bytes", outbox.bytes())
-                .and("oldest", outbox.oldest().map(Json::entryId))
-                .and("oldestPosition", outbox.oldestPosition())
-                .and("ageMillis", outbox.ageMillis())
-                .and("deadLetters", outbox.deadLetters())
-                .and("handled", outbox.handled())
-                .and("failures", outbox.failures())
-                .and("lastError", outbox.lastError())
-                .and("stopped", outbox.stopped())
-                .and("callAgeMillis", outbox.call().map(OutboxStatus.Call::ageMillis))
-                .and("problem", outbox.problem());
+        JsonObject json =
+                JsonObject.with("name", outbox.name())
+                        .and("events", outbox.events())
+                        .and("bytes", outbox.bytes())
+                        .and("oldest", outbox.oldest().map(Json::entryId))
+                        .and("oldestPosition", outbox.oldestPosition())
+                        .and("ageMillis", outbox.ageMillis())
+                        .and("deadLetters", outbox.deadLetters())
+                        .and("handled", outbox.handled())
+                        .and("failures", outbox.failures())
+                        .and("lastError", outbox.lastError())
+                        .and("stopped", outbox.stopped())
+                        .and("callAgeMillis", outbox.call().map(OutboxStatus.Call::ageMillis))
+                        .and("problem", outbox.problem());
+        if (outbox.table().isEmpty()) return json;
+        return json.and("table", new TableStatus(outbox.table().get(), List.of(outbox), 1).json());
     }
 
     static Map<String, Object> of(EffectsStatus.OverdueTask task) {

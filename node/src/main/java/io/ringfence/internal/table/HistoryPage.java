@@ -1,0 +1,145 @@
+package io.ringfence.internal.table;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.entity.internal.EntityIds;
+import io.ringfence.fence.internal.SqlTimeouts;
+import io.ringfence.protocol.EntryId;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+
+/**
+ * Rows of one entity's history, with the gaps of its partition, the newest first.
+ *
+ * @param next the id of the first row that was not read
+ * @param at the last entry of the entity's partition that the table has
+ */
+public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> at) {
+    /** One row, as the inspector shows it. */
+    public record Row(long id, ObjectNode json) {}
+
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+    private static final int PAGE_CHARS_MAX = 256 << 10;
+
+    /** Of a longer value, only the start is shown, as a text. */
+    private static final int VALUE_CHARS_MAX = 64 << 10;
+
+    private static final int START_CHARS = 2_000;
+
+    /** The driver holds this many rows at a time. */
+    private static final int FETCHED_ROWS = 8;
+
+    /** Each half follows the index on the key and the id. The database cuts large values. */
+    private static final String SELECT =
+            """
+            SELECT id, key IS NULL AS keyless, entry, time, command, timer, rejection, gap,
+              metadata::text, metadata ->> 'since' AS since, left(events::text, %2$s) AS events,
+              left(before::text, %2$s) AS before, left(after::text, %2$s) AS after
+            FROM ((SELECT * FROM %1$s WHERE key = ? AND id <= ? ORDER BY id DESC LIMIT %3$s)
+                  UNION ALL
+                  (SELECT * FROM %1$s WHERE key IS NULL AND id <= ?
+                     AND concat(metadata ->> 'partition', '/', metadata ->> 'partitions') = ANY (?)
+                   ORDER BY key DESC, id DESC LIMIT %3$s)
+                  ORDER BY id DESC LIMIT %3$s) AS page
+            ORDER BY id DESC
+            """;
+
+    /**
+     * Blocks. It reads fewer rows if they are large.
+     *
+     * @param id of the entity
+     * @param from the highest id of a row
+     */
+    public static HistoryPage read(
+            TableDefinition<?> table, String id, long from, int rowsMax, Duration within)
+            throws SQLException {
+        return TablePositions.transactions(table, new SqlTimeouts(within))
+                .durably(sql -> read(sql, table, id, from, rowsMax));
+    }
+
+    private static HistoryPage read(
+            Connection sql, TableDefinition<?> table, String id, long from, int rowsMax)
+            throws SQLException {
+        // Read first, so that the rows have at least that entry.
+        Optional<EntryId> at = TablePositions.reached(sql, table, id);
+        String query = SELECT.formatted(table.decisions(), VALUE_CHARS_MAX + 1, rowsMax + 1);
+        try (PreparedStatement statement = sql.prepareStatement(query)) {
+            statement.setString(1, SqlText.key(EntityIds.key(id)));
+            statement.setLong(2, from);
+            statement.setLong(3, from);
+            statement.setArray(4, sql.createArrayOf("text", partitions(id)));
+            statement.setFetchSize(FETCHED_ROWS);
+            List<Row> rows = new ArrayList<>();
+            long chars = 0;
+            try (ResultSet found = statement.executeQuery()) {
+                while (found.next()) {
+                    if (rows.size() == rowsMax || chars >= PAGE_CHARS_MAX) {
+                        return new HistoryPage(rows, OptionalLong.of(found.getLong("id")), at);
+                    }
+                    ObjectNode json = json(found);
+                    rows.add(new Row(found.getLong("id"), json));
+                    chars += json.toString().length();
+                }
+            }
+            return new HistoryPage(rows, OptionalLong.empty(), at);
+        }
+    }
+
+    /** The entity's partition among each number of partitions that the group may have had. */
+    private static String[] partitions(String id) {
+        return IntStream.rangeClosed(1, Partition.COUNT_MAX)
+                .mapToObj(count -> Partition.of(id, count) + "/" + count)
+                .toArray(String[]::new);
+    }
+
+    private static ObjectNode json(ResultSet row) throws SQLException {
+        ObjectNode json =
+                JSON.objectNode()
+                        .put("id", row.getString("entry"))
+                        .put(
+                                "time",
+                                row.getObject("time", OffsetDateTime.class).toInstant().toString())
+                        .put("kind", kind(row))
+                        .put("gap", row.getBoolean("gap"));
+        if (row.getBoolean("keyless")) return json.put("since", row.getString("since"));
+        putText(json, "commandType", row.getString("command"));
+        putText(json, "timer", row.getString("timer"));
+        putText(json, "rejection", row.getString("rejection"));
+        String metadata = row.getString("metadata");
+        if (!metadata.equals("{}")) json.set("metadata", value(metadata));
+        for (String column : List.of("events", "before", "after")) {
+            json.set(column, value(row.getString(column)));
+        }
+        return json;
+    }
+
+    private static String kind(ResultSet row) throws SQLException {
+        if (row.getBoolean("keyless")) return row.getString("since") == null ? "start" : "gap";
+        if (row.getString("timer") != null) return "timer";
+        boolean unexplained = row.getString("command") == null && row.getString("events") == null;
+        return row.getBoolean("gap") && unexplained ? "missed" : "decision";
+    }
+
+    private static void putText(ObjectNode json, String field, String text) {
+        if (text != null) json.put(field, text);
+    }
+
+    /** The database's JSON is passed on as it is, so that numbers stay exact. */
+    private static JsonNode value(String json) {
+        if (json == null) return JSON.nullNode();
+        if (json.length() <= VALUE_CHARS_MAX) return JSON.rawValueNode(new RawValue(json));
+        return JSON.textNode(json.substring(0, json.offsetByCodePoints(0, START_CHARS)) + "…");
+    }
+}
