@@ -57,13 +57,11 @@ public final class Account
             if (!account.open()) return decline(c.transfer(), "the payee has no account");
             return book(c.transfer(), new Credited(c.cents()));
         }
-        return account.open()
-                ? Decision.reply(false)
-                : Decision.publish("bookings").persist(new Opened(), true);
+        return account.open() ? Decision.reply(false) : Decision.persist(new Opened(), true);
     }
 
     private Decision<Event, Boolean> book(String transfer, Event booking) {
-        return send(new Transfer.Booked(transfer)).publish("bookings").persist(booking, true);
+        return send(new Transfer.Booked(transfer)).persist(booking, true);
     }
 
     private Decision<Event, Boolean> decline(String transfer, String reason) {

@@ -2,17 +2,19 @@ package bank;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.EntityOutbox;
+import io.ringfence.table.StateTable;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** One node of the bank. Its settings are in {@code application.conf}. */
 public final class Main {
@@ -34,14 +36,16 @@ public final class Main {
                             System.out.println("Approve " + id + " by " + next.event().until());
                             return Optional.empty();
                         });
-        var reports = new PGSimpleDataSource();
-        reports.setUrl(settings.getString("reports-url"));
-        var bookings =
-                EntityOutbox.jdbc("bookings", Account.Event.class, reports, Bookings::insert);
+        var reports = new HikariDataSource();
+        reports.setJdbcUrl(settings.getString("reports-url"));
+        reports.setMaximumPoolSize(2);
+        reports.setConnectionTimeout(5_000);
+        var accounts =
+                StateTable.of("accounts", Account.class, reports).withHistory(Duration.ofDays(90));
         var host =
                 ReplicaSetup.of(bank, Path.of(settings.getString("directory")))
                         .withOutbox(bank, approvals)
-                        .withOutbox(bank, bookings)
+                        .withTable(bank, accounts)
                         .withMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
                         .start();
 
@@ -49,7 +53,7 @@ public final class Main {
         new Web(
                         host.entities(Account.class),
                         host.entities(Transfer.class),
-                        new Bookings(reports),
+                        new Reports(reports),
                         URI.create(operators.urlAt("127.0.0.1")))
                 .listen(settings.getInt("port"));
     }

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 record Web(
         EntityClient<Account.State, Account.Command, Boolean> accounts,
         EntityClient<Transfer.State, Transfer.Command, Transfer.Status> transfers,
-        Bookings bookings,
+        Reports reports,
         URI operators) {
     private static final Duration WITHIN = Duration.ofSeconds(10);
     private static final Duration RESULT_WITHIN = Duration.ofMinutes(1);
@@ -56,7 +56,9 @@ record Web(
                                 "application/json",
                                 operators.resolve("/v1/partitions").toURL().openStream());
                 case "GET /total" -> sendSum(exchange, demoAccounts());
-                case "GET /report" -> send(exchange, 200, "application/json", bookings.report());
+                case "GET /report" -> send(exchange, 200, "application/json", reports.report());
+                case "POST /accounts" -> list(exchange, form);
+                case "POST /statement" -> statement(exchange, name(form, "account"));
                 case "POST /balance" -> balance(exchange, name(form, "account"));
                 case "POST /open" -> open(exchange, name(form, "account"));
                 case "POST /transfer" -> transfer(exchange, order(form));
@@ -66,7 +68,7 @@ record Web(
         } catch (NotDone e) {
             send(exchange, status(e.outcome()), "text/plain", e.getMessage());
         } catch (SQLException e) {
-            send(exchange, 503, "text/plain", "the read model is not available: " + e.getMessage());
+            send(exchange, 503, "text/plain", "the reports are not available: " + e.getMessage());
         } catch (IllegalArgumentException e) {
             send(exchange, 400, "text/plain", "invalid request: " + e.getMessage());
         }
@@ -95,6 +97,18 @@ record Web(
     private void balance(HttpExchange exchange, String name) throws IOException {
         var account = done(accounts.state(name, WITHIN));
         if (account.open()) sendSum(exchange, List.of(account));
+        else send(exchange, 409, "text/plain", "there is no such account");
+    }
+
+    private void list(HttpExchange exchange, Map<String, String> form)
+            throws IOException, SQLException {
+        String after = form.getOrDefault("after", "").isEmpty() ? "" : name(form, "after");
+        send(exchange, 200, "application/json", reports.accounts(after));
+    }
+
+    private void statement(HttpExchange exchange, String name) throws IOException, SQLException {
+        var statement = reports.statement(name);
+        if (statement.isPresent()) send(exchange, 200, "application/json", statement.get());
         else send(exchange, 409, "text/plain", "there is no such account");
     }
 

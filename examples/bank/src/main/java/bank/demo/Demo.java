@@ -1,6 +1,5 @@
 package bank.demo;
 
-import bank.Bookings;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
@@ -12,8 +11,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * A small local deployment: runs the nodes and the database of the read model on this machine, and
+ * A small local deployment: runs the nodes and the database of the reports on this machine, and
  * restarts a node that is killed.
  */
 public final class Demo {
@@ -49,12 +46,11 @@ public final class Demo {
     /**
      * @param arguments the data directory
      */
-    public static void main(String[] arguments)
-            throws IOException, InterruptedException, SQLException {
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         new Demo(Files.createDirectories(Path.of(arguments[0]).toAbsolutePath())).run();
     }
 
-    private void run() throws IOException, InterruptedException, SQLException {
+    private void run() throws IOException, InterruptedException {
         System.out.println("Starting " + NODES + " nodes in " + data + " ...");
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop));
         startReports();
@@ -80,17 +76,13 @@ public final class Demo {
         }
     }
 
-    private synchronized void startReports() throws InterruptedException, SQLException {
+    private synchronized void startReports() throws InterruptedException {
         try (var directory =
                 DataDirectory.open(data.resolve("reports"), "reports", ReplicaId.of("reports"))) {
             Database database = EmbeddedPostgres.start(directory).database();
             reportsUrl =
                     "%s?user=%s&password=%s"
                             .formatted(database.address(), database.user(), database.password());
-        }
-        try (var sql = DriverManager.getConnection(reportsUrl);
-                var create = sql.createStatement()) {
-            create.execute(Bookings.TABLE);
         }
     }
 

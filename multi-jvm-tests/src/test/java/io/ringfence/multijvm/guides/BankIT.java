@@ -5,6 +5,8 @@ import static io.ringfence.multijvm.guides.BankProcesses.await;
 import static io.ringfence.multijvm.guides.BankProcesses.sum;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,10 +100,14 @@ class BankIT {
         expiring.forEach(this::assertRefunded);
         assertTotalAfter(40);
         awaitReportAfter(40);
+        assertThat(bank.post(1, "/accounts", "after=a98"))
+                .isEqualTo("200 [{\"account\":\"a99\",\"cents\":100000}]");
+        assertStatementOfARefund(expiring.get(0));
 
         int transfers = 40 + new BankRollouts(bank, clients).run();
         assertTotalAfter(transfers);
         awaitReportAfter(transfers);
+        assertStatementOfARefund(expiring.get(0));
         restoreUnderTheLastRelease(root.resolve("frozen2"));
     }
 
@@ -119,6 +125,17 @@ class BankIT {
     private void awaitReportAfter(int transfers) {
         String report = "{\"bookings\":%d,\"cents\":10000000}".formatted(100 + 2 * transfers);
         await(() -> bank.get("/report"), report);
+    }
+
+    /** The history has outlasted each change, without a gap. */
+    private void assertStatementOfARefund(Order order) throws IOException {
+        String response = bank.post(1, "/statement", "account=a" + order.n());
+        assertThat(response).startsWith("200 ");
+        JsonNode statement = new ObjectMapper().readTree(response.substring(4));
+        assertThat(statement.findValuesAsText("cents"))
+                .containsExactly("60000", "-60000", "100000");
+        assertThat(statement.findValuesAsText("gap")).containsOnly("false");
+        assertThat(statement.path("omitted").asInt()).isZero();
     }
 
     /** Returns transfers whose deadlines come before, during and after the change. */

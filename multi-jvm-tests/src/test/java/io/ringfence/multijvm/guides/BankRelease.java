@@ -25,7 +25,6 @@ record BankRelease(String name, Map<String, String> sources) {
             if (c.cents() == %d) {
                 return send(new Transfer.Booked(c.transfer()))
                         .send(new Rewards.Grant(c.account()))
-                        .publish("bookings")
                         .persist(new Debited(c.cents()), true);
             }
             """
@@ -81,7 +80,18 @@ record BankRelease(String name, Map<String, String> sources) {
     /** Also renames one field of the account, and moves three into a record. */
     static BankRelease restructured() throws IOException {
         return new BankRelease("bank-restructured", withRewards().sources())
-                .replace("Account.java", "public record State(", MIGRATING + "public record Flat(");
+                .replace("Account.java", "public record State(", MIGRATING + "public record Flat(")
+                .replace("Reports.java", "(%1$s ->> 'cents')", eitherOf("cents", "balance"))
+                .replace("Reports.java", "(%1$s ->> 'debits')", eitherOf("debits", "counts,debits"))
+                .replace(
+                        "Reports.java",
+                        "(%1$s ->> 'credits')",
+                        eitherOf("credits", "counts,credits"));
+    }
+
+    /** A history keeps the states as the release of their time had them. */
+    private static String eitherOf(String field, String path) {
+        return "coalesce(%1$s ->> '" + field + "', %1$s #>> '{" + path + "}')";
     }
 
     private BankRelease replace(String file, String text, String replacement) {
