@@ -6,7 +6,6 @@ import io.ringfence.api.internal.FailureText;
 import io.ringfence.internal.table.HistoryPage;
 import io.ringfence.internal.table.TableDefinition;
 import io.ringfence.protocol.EntryId;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -57,7 +56,7 @@ public record Timeline(TableDefinition<?> table) {
                 () -> {
                     try {
                         result.complete(list(id, page, within));
-                    } catch (SQLException | RuntimeException e) {
+                    } catch (RuntimeException e) {
                         result.completeExceptionally(e);
                     }
                 };
@@ -81,7 +80,7 @@ public record Timeline(TableDefinition<?> table) {
                 failure);
     }
 
-    private ObjectNode list(String id, Page page, Duration within) throws SQLException {
+    private ObjectNode list(String id, Page page, Duration within) {
         int rowsMax = page.search().isBlank() ? page.limit() : Page.LIMIT_MAX;
         HistoryPage read =
                 HistoryPage.read(table, id, page.from().orElse(Long.MAX_VALUE), rowsMax, within);

@@ -61,12 +61,16 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
      *
      * @param id of the entity
      * @param from the highest id of a row
+     * @throws IllegalStateException if the database fails
      */
     public static HistoryPage read(
-            TableDefinition<?> table, String id, long from, int rowsMax, Duration within)
-            throws SQLException {
-        return TablePositions.transactions(table, new SqlTimeouts(within))
-                .durably(sql -> read(sql, table, id, from, rowsMax));
+            TableDefinition<?> table, String id, long from, int rowsMax, Duration within) {
+        try {
+            return TablePositions.transactions(table, new SqlTimeouts(within))
+                    .durably(sql -> read(sql, table, id, from, rowsMax));
+        } catch (SQLException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
     }
 
     private static HistoryPage read(
