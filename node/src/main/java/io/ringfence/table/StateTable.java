@@ -97,7 +97,8 @@ public final class StateTable<S> {
 
     /**
      * Blocks until the table has the result of a command, so that a request reads its own write. It
-     * only queries the database, so it also works in a service without a replica.
+     * only queries the database, so it also works in a service without a replica. While a refill
+     * runs, it may have to wait until that has compared the key.
      *
      * @param at of the {@code Outcome.Done} of a command for that key
      * @return false if the time has passed

@@ -78,6 +78,8 @@ class StateTableTest {
 
     record Remind(String page) implements Command {}
 
+    record Touch(String page) implements Command {}
+
     record Remove(String page) implements Command {}
 
     record Written(String text, BigDecimal price) {}
@@ -101,6 +103,7 @@ class StateTableTest {
         @Override
         public Decision<Written, Boolean> decide(Text state, Context context, Command command) {
             if (command instanceof Remove) return delete().reply(true);
+            if (command instanceof Touch) return Decision.reply(true);
             if (!(command instanceof Write c)) {
                 return Decision.schedule("reminder", context.time()).reply(true);
             }
@@ -305,6 +308,45 @@ class StateTableTest {
         String marks = "SELECT DISTINCT metadata->>'partition' FROM gaps_history WHERE key IS NULL";
         assertThat(model.strings(marks + " AND metadata->>'since' IS NOT NULL"))
                 .containsExactlyInAnyOrder("0", "1");
+    }
+
+    @Test
+    void aCommandWithoutAChangeIsAwaitedUntilTheRefillHasItsEntity() throws Exception {
+        write("idle", "old");
+        compact();
+        StateTable<Text> slow = table("slow");
+        model.execute(
+                """
+                CREATE TABLE slow (LIKE pages INCLUDING ALL);
+                ALTER TABLE slow ADD CONSTRAINT no_refill CHECK (changed_at IS NOT NULL)
+                """);
+        add(slow);
+        assertThat(slow.await("busy", write("busy", "new"), TIMEOUT)).isTrue();
+        EntryId unchanged = submit(new Touch("idle"), Map.of());
+        String reached =
+                "SELECT name FROM ringfence_table_position WHERE table_name = 'slow' AND"
+                        + " (position->'progress'->>'index')::bigint = ";
+        await(() -> assertThat(model.strings(reached + unchanged.index())).isNotEmpty());
+        assertThat(slow.await("idle", unchanged, Duration.ZERO)).isFalse();
+
+        model.execute("ALTER TABLE slow DROP CONSTRAINT no_refill");
+        assertThat(slow.await("idle", unchanged, TIMEOUT)).isTrue();
+        assertThat(model.strings("SELECT key FROM slow")).contains("idle");
+    }
+
+    @Test
+    void aDroppedTableReturnsWithoutRepeatingItsHistory() {
+        add(table("dropped").withHistory(YEAR));
+        awaitCaughtUp("dropped");
+        write("once", "only");
+        awaitCaughtUp("dropped");
+        model.execute("DROP TABLE dropped");
+        IntStream.range(0, 8).forEach(n -> write("after" + n, "the drop"));
+
+        awaitCaughtUp("dropped");
+        awaitCaughtUp("pages");
+        assertThat(rows("dropped")).isEqualTo(rows("pages"));
+        assertThat(history("dropped", "once", "command")).containsOnlyOnce("Write");
     }
 
     @Test

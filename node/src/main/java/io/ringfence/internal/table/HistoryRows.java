@@ -57,6 +57,11 @@ final class HistoryRows {
         return Sql.exists(sql, table.name() + TableDefinition.HISTORY);
     }
 
+    boolean isEmpty(Connection sql) throws SQLException {
+        String query = "SELECT FROM " + table.decisions() + " LIMIT 1";
+        return Sql.query(sql, row -> true, query).isEmpty();
+    }
+
     void create(Connection sql) throws SQLException {
         Sql.update(sql, CREATE.formatted(table.decisions()));
         Sql.update(sql, "CREATE INDEX ON " + table.decisions() + " (key, id)");

@@ -56,6 +56,14 @@ record Refill(
     }
 
     /**
+     * Whether a row that differs has missed a decision, rather than being new or of another layout.
+     * That includes a mere check: a frozen group may decide messages after its table's last write.
+     */
+    boolean findsChanges() {
+        return missedMillis > 0 || (missedIndex == 0 && !rewrites);
+    }
+
+    /**
      * Whether the table may not have that entity's current state.
      *
      * @param changedMillis of its row; 0 if that is unknown, and -1 without a row

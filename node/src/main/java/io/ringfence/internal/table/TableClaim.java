@@ -4,6 +4,7 @@ import io.ringfence.internal.table.TablePosition.Progress;
 import io.ringfence.internal.table.TablePosition.Start;
 import io.ringfence.protocol.EntryId;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -56,8 +57,29 @@ record TableClaim(
                 && (found.owner() == null || found.owner().equals(owner));
     }
 
-    /** How this group takes over from the writer of those positions. Throws {@link Foreign}. */
-    Start takeOver(Collection<TablePosition> others) {
+    /**
+     * The position with which this group takes over from the writer of those. It keeps the oldest
+     * progress, from which the history may have a gap. Throws {@link Foreign}.
+     */
+    TablePosition release(Collection<TablePosition> others) {
+        Start start = takeOver(others);
+        Progress oldest =
+                others.stream()
+                        .map(TablePosition::progress)
+                        .min(Comparator.comparingLong(Progress::stampMillis))
+                        .orElseThrow();
+        // Any former partition may have had keys of this one.
+        String common = others.stream().allMatch(this::hasThisLayout) ? layout : "";
+        boolean recorded = others.stream().allMatch(TablePosition::history);
+        return new TablePosition(null, start, partitions, common, recorded, oldest, null);
+    }
+
+    private boolean hasThisLayout(TablePosition other) {
+        return layout.equals(other.layout())
+                && (other.refill() == null || !other.refill().rewrites());
+    }
+
+    private Start takeOver(Collection<TablePosition> others) {
         if (handedOver && others.stream().allMatch(this::endedWithTheBackup)) {
             return Start.HANDED_OVER;
         }
@@ -65,9 +87,10 @@ record TableClaim(
         throw foreign();
     }
 
-    /** The base is the backup's last entry, until the new group takes a snapshot. */
+    /** Only the base has the time of the backup, and only until the log is compacted. */
     private boolean endedWithTheBackup(TablePosition other) {
-        return other.progress().frozen()
+        return base.index() == origin.index().value()
+                && other.progress().frozen()
                 && other.refill() == null
                 && other.entry().compareTo(origin) < 0
                 && other.progress().changedMillis() <= base.stampMillis();

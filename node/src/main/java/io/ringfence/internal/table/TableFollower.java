@@ -141,7 +141,7 @@ final class TableFollower<S> {
         TablePosition found = stored.get();
         if (!claim.mayTake(found) || (found.owner() != null && !reader.isOwn(token, found))) {
             try {
-                found = TablePositions.released(claim, List.of(found));
+                found = claim.release(List.of(found));
             } catch (TableClaim.Foreign e) {
                 throw new ExecutionException(e);
             }

@@ -49,11 +49,6 @@ record TablePosition(
         return EntryId.of(progress.epoch(), progress.index());
     }
 
-    /** A position that waits for its partition. */
-    TablePosition released(Start how, int count) {
-        return new TablePosition(null, how, count, layout, history, progress, null);
-    }
-
     TablePosition with(Progress next, Refill running) {
         return new TablePosition(owner, start, partitions, layout, history, next, running);
     }
@@ -64,10 +59,8 @@ record TablePosition(
         return with(progress, running.and(all, missedIndex, missedMillis));
     }
 
-    /** Whether the table has the result of that entry, or a later one. */
-    boolean has(EntryId at) {
-        return owner != null
-                && entry().compareTo(at) >= 0
-                && (refill == null || at.index().value() > refill.missedIndex());
+    /** Whether the table has passed that entry. A refill may still doubt its rows. */
+    boolean hasPassed(EntryId at) {
+        return owner != null && entry().compareTo(at) >= 0;
     }
 }

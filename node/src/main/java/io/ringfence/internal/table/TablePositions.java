@@ -9,12 +9,10 @@ import io.ringfence.entity.internal.EntityIds;
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
 import io.ringfence.fence.internal.SqlTimeouts;
-import io.ringfence.internal.table.TablePosition.Start;
 import io.ringfence.protocol.EntryId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -113,7 +111,7 @@ public final class TablePositions {
         if (all.isEmpty()) {
             first = claim.first(rows.isEmpty(sql));
         } else {
-            first = released(claim, all);
+            first = claim.release(all);
             // Only this partition's position was deleted.
             if (all.get(0).partitions() == claim.partitions()) {
                 write(sql, row, first);
@@ -128,15 +126,6 @@ public final class TablePositions {
         return read(sql, "name = ?", row).stream()
                 .filter(found -> found.partitions() == claim.partitions())
                 .findAny();
-    }
-
-    /** Keeps the oldest progress, from which the history may have a gap. */
-    static TablePosition released(TableClaim claim, Collection<TablePosition> others) {
-        Start start = claim.takeOver(others);
-        return others.stream()
-                .min((a, b) -> Long.compare(a.progress().stampMillis(), b.progress().stampMillis()))
-                .orElseThrow()
-                .released(start, claim.partitions());
     }
 
     void write(Connection sql, TablePosition position) throws SQLException {
@@ -194,22 +183,36 @@ public final class TablePositions {
 
     private static boolean has(TableDefinition<?> table, String key, EntryId at, Deadline end)
             throws SQLException {
-        Sql.Row<Boolean> isReached =
-                found -> {
-                    TablePosition position = parse(found.getString(3));
-                    String id = EntityIds.of(found.getString(2), key);
-                    String own = row(table, Partition.of(id, position.partitions()));
-                    return found.getString(1).equals(own) && position.has(at);
-                };
-        String query = "SELECT name, kind, position FROM " + TABLE + " WHERE table_name = ?";
         try {
             return transactions(table, new SqlTimeouts(end.left().plusSeconds(1)))
-                    .reading(sql -> Sql.query(sql, isReached, query, table.name()))
-                    .contains(true);
+                    .reading(sql -> has(sql, table, key, at));
         } catch (SQLException e) {
             // The first transaction of a new table may not have committed yet.
             if (UNDEFINED_TABLE.equals(e.getSQLState())) return false;
             throw e;
         }
+    }
+
+    private static boolean has(Connection sql, TableDefinition<?> table, String key, EntryId at)
+            throws SQLException {
+        Sql.Row<Optional<TablePosition>> ofTheKey =
+                found -> {
+                    TablePosition position = parse(found.getString(3));
+                    String id = EntityIds.of(found.getString(2), key);
+                    String own = row(table, Partition.of(id, position.partitions()));
+                    return found.getString(1).equals(own)
+                            ? Optional.of(position)
+                            : Optional.empty();
+                };
+        String query = "SELECT name, kind, position FROM " + TABLE + " WHERE table_name = ?";
+        Optional<TablePosition> passed =
+                Sql.query(sql, ofTheKey, query, table.name()).stream()
+                        .flatMap(Optional::stream)
+                        .filter(position -> position.hasPassed(at))
+                        .findAny();
+        if (passed.isEmpty()) return false;
+        // A command that changes nothing, or that is a retry, leaves a stale row as it is.
+        Refill refill = passed.get().refill();
+        return refill == null || !refill.doubts(key, TableRows.changedMillis(sql, table, key));
     }
 }

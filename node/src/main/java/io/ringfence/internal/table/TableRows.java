@@ -95,11 +95,15 @@ final class TableRows<S> {
         return table.history().isPresent();
     }
 
-    /** Also fails for a table of the application that has the same name. */
+    /**
+     * False also if only the history has rows, which the log would repeat. Fails for a table of the
+     * application that has the same name.
+     */
     boolean isEmpty(Connection sql) throws SQLException {
         String query = "SELECT key, state, changed_at, unreadable FROM %s LIMIT 1";
         try {
-            return Sql.query(sql, row -> true, query.formatted(table.states())).isEmpty();
+            return Sql.query(sql, row -> true, query.formatted(table.states())).isEmpty()
+                    && (!hasHistory() || history.isEmpty(sql));
         } catch (SQLException e) {
             if (!"42703".equals(e.getSQLState())) throw e;
             throw new SQLException(
@@ -125,7 +129,7 @@ final class TableRows<S> {
                 hasHistory() ? explain(sql, batch, decisions) : lastChanges(batch.decisions());
         put(sql, changes);
         Refill refill = batch.from().refill();
-        boolean marks = hasHistory() && refill != null && refill.missedMillis() > 0;
+        boolean marks = hasHistory() && refill != null && refill.findsChanges();
         delete(sql, batch.swept(), marks)
                 .forEach(
                         (key, before) -> {
@@ -137,7 +141,7 @@ final class TableRows<S> {
             for (EntityRange.Item each : batch.filled()) {
                 page.put(each.key(), change(each.key(), each.state(), 0));
             }
-            Map<String, String> differing = fill(sql, page, refill.missedMillis() > 0, marks);
+            Map<String, String> differing = fill(sql, page, refill.findsChanges(), marks);
             page.forEach(
                     (key, change) -> {
                         boolean differs = differing.containsKey(key);
@@ -167,8 +171,8 @@ final class TableRows<S> {
     private Map<String, Change<S>> explain(Connection sql, Batch batch, List<String[]> rows)
             throws SQLException {
         Map<String, Change<S>> changes = new LinkedHashMap<>();
-        Map<String, Known> known =
-                read(sql, batch.decisions().stream().map(LoggedDecision::key).distinct().toList());
+        List<String> keys = batch.decisions().stream().map(LoggedDecision::key).distinct().toList();
+        Map<String, Known> known = read(sql, table, keys);
         Refill refill = batch.from().refill();
         for (LoggedDecision each : batch.decisions()) {
             Known before = known.getOrDefault(each.key(), Known.ABSENT);
@@ -199,7 +203,14 @@ final class TableRows<S> {
         return new Change<>(Optional.empty(), null, stampMillis);
     }
 
-    private Map<String, Known> read(Connection sql, List<String> keys) throws SQLException {
+    /** As {@link Refill#doubts} takes it. */
+    static long changedMillis(Connection sql, TableDefinition<?> table, String key)
+            throws SQLException {
+        return read(sql, table, List.of(key)).getOrDefault(key, Known.ABSENT).changedMillis();
+    }
+
+    private static Map<String, Known> read(
+            Connection sql, TableDefinition<?> table, List<String> keys) throws SQLException {
         Map<String, Known> known = new HashMap<>();
         if (keys.isEmpty()) return known;
         String query =
