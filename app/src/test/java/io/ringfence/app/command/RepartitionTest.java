@@ -28,6 +28,7 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.table.StateTable;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -103,7 +104,11 @@ class RepartitionTest {
                                             && before.epoch().isBefore(at.epoch()));
             assertThat(token()).isGreaterThan(token);
             awaitReadModel();
+            awaitTable(rounds);
         }
+        assertThat(model.strings("SELECT key FROM stock_history WHERE gap")).isEmpty();
+        assertThat(model.strings("SELECT after FROM stock_history WHERE key = 'a0' ORDER BY id"))
+                .containsExactly("2", "1", "3", "2", "4", "3", "5", "4");
         assertThat(eventKeys).hasSameSizeAs(expected);
     }
 
@@ -113,8 +118,13 @@ class RepartitionTest {
         order();
         online(Exit.OK, "backup", "--freeze", path("frozen"));
         model.execute("UPDATE ringfence_outbox_position SET idx = 1 WHERE name = 'shop-1/orders'");
+        // The table also lacks a last decision, which no position shows.
+        model.execute("UPDATE stock SET state = '2' WHERE key = 'a0'");
         restore("frozen", 1);
 
+        awaitTable(1);
+        assertThat(model.strings("SELECT (key, before, after) FROM stock_history WHERE gap"))
+                .containsExactly("(a0,2,1)");
         awaitListed("the former partition shop-1 up to");
         assertThat(online(Exit.REJECTED, "backup", "--freeze", path("copy")))
                 .contains("an outbox has stopped");
@@ -124,9 +134,15 @@ class RepartitionTest {
         assertThat(restoring(Exit.REJECTED, "copy", 2)).contains("backup --freeze");
         assertThat(restoring(Exit.USAGE, "frozen", 65)).contains("from 1 to 64");
         EntryId token = token();
+        order();
+        awaitTable(2);
         restore("copy", 1);
 
         awaitListed("before this group was restored");
+        awaitListed("ringfence outbox accept table.stock");
+        awaitTable(2);
+        online(Exit.OK, "outbox", "accept", "table.stock");
+        awaitTable(1);
         assertThat(token()).isGreaterThan(token);
     }
 
@@ -307,6 +323,10 @@ class RepartitionTest {
                                 group,
                                 EntityOutbox.jdbc(
                                         "orders", Order.Moved.class, model.source(), this::insert))
+                        .withTable(
+                                group,
+                                StateTable.of("stock", Stock.class, model.source())
+                                        .withHistory(Duration.ofDays(1)))
                         .withOverrides(TestSettings.PARTITIONS)
                         .withNode("r1", address)
                         .withSeeds(seeds.toArray(String[]::new))
@@ -332,6 +352,14 @@ class RepartitionTest {
 
     private void awaitReadModel() {
         await(() -> assertThat(model.events()).containsExactlyInAnyOrderElementsOf(expected));
+    }
+
+    private void awaitTable(int items) {
+        await(
+                () ->
+                        assertThat(model.strings("SELECT state FROM stock"))
+                                .hasSize(ORDERS)
+                                .containsOnly(String.valueOf(items)));
     }
 
     /** The commands see a freeze with the next report of a node. */

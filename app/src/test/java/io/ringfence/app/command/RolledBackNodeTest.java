@@ -28,6 +28,7 @@ import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.ReplicaId;
+import io.ringfence.table.StateTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -35,6 +36,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -182,10 +184,13 @@ class RolledBackNodeTest {
                 Statement statement = sql.createStatement()) {
             statement.execute("CREATE TABLE report (n SERIAL, line TEXT)");
         }
-        start(Group.of("cards", new First()), List.of());
+        start(Group.of("cards", new First()), First.class, List.of());
         done(host.entities(First.class).state("a", TIMEOUT));
 
-        start(Group.of("cards", new Second(), new Stock(), new Shop.Order()), List.of());
+        start(
+                Group.of("cards", new Second(), new Stock(), new Shop.Order()),
+                Second.class,
+                List.of());
         done(host.entities(Stock.class).submit(new Stock.Add("tea", 7), TIMEOUT));
         var orders = host.entities(Shop.Order.class);
         done(orders.submit(new Shop.Order.Expire("idle", 3_600_000), TIMEOUT));
@@ -204,7 +209,7 @@ class RolledBackNodeTest {
         }
         done(cards.submit(new Write(ODD, "ordered", "new"), TIMEOUT));
 
-        start(Group.of("cards", new First()), handlers());
+        start(Group.of("cards", new First()), First.class, handlers());
         for (String sender : List.of("x", "y")) {
             done(host.entities(First.class).submit(new Write(sender, "send", ODD), TIMEOUT));
         }
@@ -317,7 +322,10 @@ class RolledBackNodeTest {
         assertThat(run(drop)).contains("dropped the message");
         await(() -> assertThat(new Terminal().run(http.port(), drop)).isNotEqualTo(Exit.OK));
 
-        start(Group.of("cards", new Third(), new Stock(), new Shop.Order()), handlers());
+        start(
+                Group.of("cards", new Third(), new Stock(), new Shop.Order()),
+                Third.class,
+                handlers());
 
         await(() -> assertThat(calls("received")).containsExactly(ODD + ":x", ODD + ":z"));
         await(() -> assertThat(run("outbox", "list")).doesNotContainPattern("cards-0 +[1-9]"));
@@ -330,6 +338,12 @@ class RolledBackNodeTest {
         assertThat(report()).isEqualTo("before new behind other");
         assertThat(run("status")).doesNotContain("Rolled back", "held", "dead letter");
         assertThat(run("inspect", "entities", "card")).contains("too old", "\"last\":\"other\"");
+
+        // The table was up to date above, so it has the migrated states, also of idle entities.
+        assertThat(text("SELECT count(*) FROM cards WHERE state = '{\"last\": \"new\"}'"))
+                .isEqualTo(String.valueOf(UNREADABLE));
+        assertThat(text("SELECT key FROM cards WHERE unreadable LIKE '%too old%'")).isEqualTo("a");
+        assertThat(text("SELECT count(*) FROM cards_history WHERE gap")).isEqualTo("0");
     }
 
     private static List<EntityOutbox<Text>> handlers() {
@@ -383,11 +397,13 @@ class RolledBackNodeTest {
     }
 
     private static String report() throws SQLException {
+        return text("SELECT string_agg(line, ' ' ORDER BY n) FROM report");
+    }
+
+    private static String text(String query) throws SQLException {
         try (Connection sql = MODEL.getConnection();
                 Statement statement = sql.createStatement();
-                ResultSet lines =
-                        statement.executeQuery(
-                                "SELECT string_agg(line, ' ' ORDER BY n) FROM report")) {
+                ResultSet lines = statement.executeQuery(query)) {
             return lines.next() ? lines.getString(1) : "";
         }
     }
@@ -405,7 +421,10 @@ class RolledBackNodeTest {
         return new ObjectMapper().readTree(item).path("id").asText();
     }
 
-    private static void start(Group<?, ?, ?> release, List<EntityOutbox<Text>> handlers)
+    private static <S> void start(
+            Group<?, ?, ?> release,
+            Class<? extends Card<S, ?>> kind,
+            List<EntityOutbox<Text>> handlers)
             throws IOException, InterruptedException {
         stop();
         Group<?, ?, ?> group = release.withPartitions(1).withVoters("r1");
@@ -416,6 +435,9 @@ class RolledBackNodeTest {
                                 ConfigFactory.parseString("ringfence.inspector = on")
                                         .withFallback(TestSettings.PARTITIONS))
                         .withMetrics(meters)
+                        .withTable(
+                                group,
+                                StateTable.of("cards", kind, MODEL).withHistory(Duration.ofDays(1)))
                         .withNode("r1", ADDRESS)
                         .withSeeds(ADDRESS);
         for (EntityOutbox<Text> each : handlers) setup = setup.withOutbox(group, each);

@@ -74,7 +74,8 @@ final class HistoryRows {
     }
 
     /**
-     * @param gap whether earlier decisions of the entity may be missing, and {@code before} stale
+     * @param gap whether earlier decisions of the entity may be missing, and {@code before} stale.
+     *     So is {@code after} then, if the decision changed nothing
      */
     String[] decision(LoggedDecision decision, String before, String after, boolean gap) {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
