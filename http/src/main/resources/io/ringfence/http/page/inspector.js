@@ -81,7 +81,7 @@ function historyRow(h) {
   if (h.kind === "start" || h.kind === "gap") {
     return row([when, el("td", { colspan: 4 }, warn(h.since
       ? "Gap: decisions between " + moment(Date.parse(h.since)) + " and this time may be missing."
-      : "The history starts here. It lacks earlier decisions."))]);
+      : "The history starts or resumes here. Earlier decisions may be missing."))]);
   }
   const state = value => value === null ? el("td", { class: "quiet" }, "none") : cell(value);
   const what = h.kind === "missed" ? warn("changed in a gap")
