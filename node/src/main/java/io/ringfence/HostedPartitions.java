@@ -406,8 +406,9 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      * @hidden
      */
     public Optional<Timeline> timeline(String kind) {
-        if (current.filter(node -> HostSetup.isTrial(node.host().system())).isPresent())
+        if (current.filter(node -> HostSetup.isTrial(node.host().system())).isPresent()) {
             return Optional.empty();
+        }
         Optional<EntityMachine> machine = EntityMachine.in(group.machine());
         return tables.stream()
                 .filter(each -> each.history().isPresent())

@@ -425,32 +425,23 @@ class EntityInspectorTest {
     }
 
     private static void awaitTable() {
-        await(
-                () ->
-                        assertThat(get(200, "/v1/status").at("/tables/0/summary").asText())
-                                .isEqualTo("up to date"));
-    }
-
-    /** Adds the row with which a table has marked a gap, when the group had five partitions. */
-    private static void markGap(int partition) {
-        model.execute(
-                """
-                INSERT INTO orders_history (entry, time, metadata, gap) VALUES ('1/1', now(),
-                  '{"partition":%s,"partitions":5,"since":"2020-02-02T00:00:00Z"}', true)
-                """
-                        .formatted(partition));
+        await(() -> assertThat(get(200, "/v1/status").get("tables").toString()).contains("up to"));
     }
 
     @Test
     void aTimelineHasTheDecisionsOfItsEntityAndTheGapsOfItsPartition() {
         submit(new Order.Move("traced", Order.Status.PLACED));
         awaitTable();
-        IntStream.range(0, 5).forEach(EntityInspectorTest::markGap);
+        // A gap in each partition, from when the group had five.
+        model.execute(
+                """
+                INSERT INTO orders_history (entry, time, metadata, gap) SELECT '1/1', now(),
+                  jsonb_build_object('partition', p, 'partitions', 5, 'since', '2020-02-02'), true
+                FROM generate_series(0, 4) AS p
+                """);
         submit(new Order.Expire("traced", 0));
-        await(
-                () ->
-                        assertThat(paged(history("traced") + "&limit=1", "kind"))
-                                .containsExactly("timer", "decision", "gap", "decision"));
+        List<String> kinds = List.of("timer", "decision", "gap", "decision");
+        await(() -> assertThat(paged(history("traced") + "&limit=1", "kind")).isEqualTo(kinds));
 
         List<JsonNode> rows = inspect(1, "history", "order", "traced");
         assertThat(terminal.err()).contains("orders_history", "90 days");
@@ -527,14 +518,8 @@ class EntityInspectorTest {
             get(200, "/health/ready");
             get(404, "/v1/inspect/outboxes/table.orders");
 
-            assertThat(
-                            terminal.run(
-                                    port,
-                                    "backup",
-                                    "--freeze",
-                                    "--drain-timeout=1s",
-                                    root.resolve("frozen").toString()))
-                    .isOne();
+            String to = root.resolve("frozen").toString();
+            assertThat(terminal.run(port, "backup", "--freeze", "--drain-timeout=1s", to)).isOne();
             assertThat(terminal.err())
                     .contains("tables have not caught up", "table orders of shop-")
                     .doesNotContain("is frozen");

@@ -112,8 +112,9 @@ public final class GroupFreeze implements AutoCloseable {
                         .sum();
         if (events > 0) left.add("%,d messages and events are left".formatted(events));
         for (JsonNode each : OutboxCommands.select(outboxes, true)) {
-            if (each.path("events").asLong() > 0)
+            if (each.path("events").asLong() > 0) {
                 left.add("waiting for the " + OutboxCommands.lag(each));
+            }
         }
         return left;
     }
