@@ -50,7 +50,8 @@ final class MemoDatabase implements AutoCloseable {
             """
             SELECT h::text FROM (
               SELECT *, lag(after) OVER byKey AS previous, lead(id) OVER byKey AS next
-              FROM memos_history WHERE key IS NOT NULL WINDOW byKey AS (PARTITION BY key ORDER BY id)
+              FROM memos_history WHERE key IS NOT NULL
+              WINDOW byKey AS (PARTITION BY key ORDER BY id)
             ) h FULL JOIN memos m ON m.key = h.key
             WHERE before->'version' IS DISTINCT FROM previous->'version'
               OR next IS NULL AND after->'version' IS DISTINCT FROM m.state->'version'

@@ -39,7 +39,8 @@ final class TableRows<S> {
             """
             INSERT INTO %1$s AS t (key, state, unreadable)
             SELECT key, state::jsonb, unreadable FROM unnest(?, ?, ?) AS n (key, state, unreadable)
-            WHERE (SELECT o.state = n.state::jsonb AND o.unreadable IS NOT DISTINCT FROM n.unreadable
+            WHERE (SELECT o.state = n.state::jsonb
+                     AND o.unreadable IS NOT DISTINCT FROM n.unreadable
                    FROM %1$s o WHERE o.key = n.key) IS NOT TRUE
             ON CONFLICT (key) DO UPDATE
             SET state = excluded.state, unreadable = excluded.unreadable, changed_at = %2$s
