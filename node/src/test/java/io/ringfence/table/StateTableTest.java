@@ -440,7 +440,7 @@ class StateTableTest {
         assertThatThrownBy(() -> table("Orders; DROP")).hasMessageContaining("a-z 0-9 _");
         assertThatThrownBy(() -> table("pages_history")).hasMessageContaining("not end with");
         assertThatThrownBy(() -> all.withHistory(Duration.ZERO)).hasMessageContaining("1 second");
-        assertThatThrownBy(() -> add(all)).hasMessageContaining("table.pages already has");
+        assertThatThrownBy(() -> add(all)).hasMessageContaining("a table pages already");
         assertThatThrownBy(() -> add(StateTable.of("orders", Shop.Order.class, model.source())))
                 .hasMessageContaining("is not a kind of the group shop");
 
