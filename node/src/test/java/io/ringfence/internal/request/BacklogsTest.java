@@ -2,12 +2,15 @@ package io.ringfence.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.Address;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.RingfenceConfig;
@@ -56,7 +59,10 @@ class BacklogsTest {
                             akka.test.single-expect-default = 60 s
                             """));
     private static final ActorTestKit HERE = ActorTestKit.create("test", CONFIG);
-    private static final ActorTestKit THERE = ActorTestKit.create("test", CONFIG);
+    private static final ActorTestKit THERE =
+            ActorTestKit.create(
+                    "test",
+                    ConfigFactory.parseString("ringfence.replica = r2").withFallback(CONFIG));
 
     private final Backlogs backlogs = Backlogs.of(HERE.system());
     private final CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -89,6 +95,10 @@ class BacklogsTest {
                                     return Behaviors.same();
                                 }),
                         DispatcherSelector.blocking());
+        return remote(actor);
+    }
+
+    private static <T> ActorRef<T> remote(ActorRef<T> actor) {
         return ActorRefResolver.get(HERE.system())
                 .resolveActorRef(ActorRefResolver.get(THERE.system()).toSerializationFormat(actor));
     }
@@ -175,6 +185,30 @@ class BacklogsTest {
         assertThat(outcomes.subList(each, 2 * each))
                 .containsSequence(times(10, "Done"))
                 .endsWith("Unknown");
+    }
+
+    /** A client's address for replies is a message adapter. */
+    @Test
+    void theRepliesThatAMessageAdapterHasTakenMakeRoom() {
+        // The backlog of a node outside the cluster is forgotten at the first lost probe.
+        Address seed = Cluster.get(HERE.system()).selfMember().address();
+        Stream.of(HERE, THERE)
+                .forEach(kit -> Cluster.get(kit.system()).manager().tell(new Join(seed)));
+        received.awaitAssert(
+                TIMEOUT,
+                () -> assertThat(Cluster.get(HERE.system()).state().getMembers()).hasSize(2));
+        CompletableFuture<ActorRef<String>> own = new CompletableFuture<>();
+        THERE.spawn(
+                Behaviors.<String>setup(
+                        context -> {
+                            own.complete(context.messageAdapter(String.class, text -> text));
+                            return Behaviors.ignore();
+                        }));
+        ActorRef<String> adapter = remote(own.join());
+
+        backlogs.sent(adapter, (long) FITTING * LARGE.size());
+
+        received.awaitAssert(TIMEOUT, () -> assertThat(backlogs.isFull(adapter)).isFalse());
     }
 
     private static List<String> times(int count, String text) {

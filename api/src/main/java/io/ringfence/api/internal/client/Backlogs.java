@@ -1,5 +1,6 @@
 package io.ringfence.api.internal.client;
 
+import akka.actor.ActorSelection;
 import akka.actor.Address;
 import akka.actor.Identify;
 import akka.actor.typed.ActorRef;
@@ -15,6 +16,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -34,6 +36,9 @@ public final class Backlogs implements Extension {
 
     /** A dropped reply leaves its command unknown, so such replies get this many times the room. */
     private static final int COMMAND_FACTOR = 4;
+
+    /** Starts the names that Akka gives to message adapters. */
+    private static final String ADAPTER = "$$";
 
     private static final long RETRY_MILLIS = 100;
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
@@ -101,6 +106,19 @@ public final class Backlogs implements Extension {
                         new Rejection.Overloaded(RETRY_MILLIS, "overloaded: " + why, false));
     }
 
+    /**
+     * Every actor of every release responds to this message. A message adapter is no actor, and
+     * does not, so the actor that has its mailbox is asked.
+     */
+    private CompletionStage<Object> probe(ActorRef<?> recipient) {
+        Identify probe = new Identify("backlog");
+        if (!recipient.path().name().startsWith(ADAPTER)) {
+            return Patterns.ask(Adapter.toClassic(recipient), probe, PROBE_TIMEOUT);
+        }
+        ActorSelection owner = Adapter.toClassic(system).actorSelection(recipient.path().parent());
+        return Patterns.ask(owner, probe, PROBE_TIMEOUT);
+    }
+
     /** A node that has left the cluster is not probed any more. */
     private boolean isMember(Address address) {
         Cluster cluster = Cluster.get(system);
@@ -133,8 +151,7 @@ public final class Backlogs implements Extension {
             if (probing || bytes < PROBED_BYTES) return;
             probing = true;
             long covered = bytes;
-            // Every actor of every release responds to this message.
-            Patterns.ask(Adapter.toClassic(recipient), new Identify("backlog"), PROBE_TIMEOUT)
+            probe(recipient)
                     .whenCompleteAsync(
                             (response, failure) -> onProbed(covered, failure == null),
                             Runnable::run);
