@@ -19,10 +19,13 @@ final class ImportPace {
      */
     private static final int PROBE_EVERY = 8;
 
-    /** This many other entries in one sample are live traffic. Fewer may be the group's own. */
+    /**
+     * This many more other entries than in the previous sample are live traffic. Fewer may be the
+     * group's own.
+     */
     private static final int LIVE_ENTRIES = 4;
 
-    private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long YIELD_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -30,7 +33,12 @@ final class ImportPace {
     private final long[] newest;
 
     private long sampleStartNanos;
+
+    /** Too high while outcomes have overtaken each other, so only a sample's least value counts. */
     private long otherEntries;
+
+    private long leastOfSample = Long.MAX_VALUE;
+    private long leastBefore;
     private long yieldUntilNanos;
     private long rounds;
     private int round = ROUND_MIN;
@@ -42,18 +50,25 @@ final class ImportPace {
     ImportPace(int partitions, long nowNanos) {
         this.newest = new long[partitions];
         this.sampleStartNanos = nowNanos;
-        this.yieldUntilNanos = nowNanos + SAMPLE_NANOS / 2;
+        this.yieldUntilNanos = nowNanos + 3 * SAMPLE_NANOS;
     }
 
     /** One of the import's commands has that entry. */
     synchronized void onEntry(int partition, long index, long nowNanos) {
         if (nowNanos - sampleStartNanos > SAMPLE_NANOS) {
             sampleStartNanos = nowNanos;
-            otherEntries = 0;
+            endSample(nowNanos);
         }
         if (newest[partition] > 0) otherEntries += Math.max(0, index - newest[partition]) - 1;
         newest[partition] = Math.max(newest[partition], index);
-        if (otherEntries >= LIVE_ENTRIES) yieldUntilNanos = nowNanos + YIELD_NANOS;
+        leastOfSample = Math.min(leastOfSample, otherEntries);
+    }
+
+    private void endSample(long nowNanos) {
+        if (leastOfSample == Long.MAX_VALUE) return;
+        if (leastOfSample - leastBefore >= LIVE_ENTRIES) yieldUntilNanos = nowNanos + YIELD_NANOS;
+        leastBefore = leastOfSample;
+        leastOfSample = Long.MAX_VALUE;
     }
 
     synchronized boolean yields(long nowNanos) {

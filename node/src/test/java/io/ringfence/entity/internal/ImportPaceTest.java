@@ -27,9 +27,23 @@ class ImportPaceTest {
         assertThat(pace.yields(nowNanos)).isTrue();
         run(1_000, 400);
         assertThat(pace.yields(nowNanos)).isFalse();
-        run(100, 20);
+        run(750, 20);
         assertThat(pace.yields(nowNanos)).isTrue();
         run(3_000, Integer.MAX_VALUE);
+        assertThat(pace.yields(nowNanos)).isFalse();
+    }
+
+    /** Several threads deliver the outcomes. */
+    @Test
+    void outcomesThatOvertakeEachOtherAreNoOtherWrites() {
+        for (int batch = 0; batch < 20; batch++) {
+            pace.onEntry(0, ++indexes[0], nowNanos);
+            for (int i = 100; i > 0; i--) {
+                nowNanos += MILLI;
+                pace.onEntry(0, indexes[0] + i, nowNanos);
+            }
+            indexes[0] += 100;
+        }
         assertThat(pace.yields(nowNanos)).isFalse();
     }
 

@@ -34,13 +34,24 @@ public final class Reports {
     private static final int KEYS = Integer.getInteger("keys", 1_000_000);
     private static final int LIVE_PER_SECOND = 500;
     private static final int LAGGING_PER_SECOND = 1_000;
-    private static final int QUIET_SECONDS = 20;
+    private static final int QUIET_SECONDS_MIN = 20;
+    private static final int QUIET_SECONDS_MAX = Integer.getInteger("quiet", 600);
+    private static final int SETTLING_SECONDS = 5;
     private static final int LAG_SECONDS = 60;
     private static final int TURNS = 4;
     private static final int TURN_SECONDS = 15;
 
     private interface Work {
         void run() throws IOException, InterruptedException, SQLException;
+    }
+
+    private record Live(long seconds, double p99Millis, Entities.Writes writes, boolean snapshots) {
+        @Override
+        public String toString() {
+            return "p99 %s ms in %s s, %s snapshots; %s"
+                    .formatted(
+                            p99Millis, seconds, snapshots ? "with" : "without", writes.in(seconds));
+        }
     }
 
     private final PartitionsCluster cluster;
@@ -146,31 +157,39 @@ public final class Reports {
         return cluster.ask(leader, "url").get(0);
     }
 
-    /** Compares the live writes during the work with those before and after it. */
+    /**
+     * Compares the live writes during the work with those of an equally long time after it. A
+     * snapshot decides the p99 of the time that it falls into, so each time starts after one.
+     */
     private void beside(String what, Work work)
             throws IOException, InterruptedException, SQLException {
-        cluster.ask(leader, "start " + KEYS + " " + LIVE_PER_SECOND);
-        Work quiet = () -> TimeUnit.SECONDS.sleep(QUIET_SECONDS);
-        double before = p99Millis(quiet);
-        double during = p99Millis(() -> timed(what, work));
-        double after = p99Millis(quiet);
-        Entities.Writes all = Entities.Writes.of(cluster.ask(leader, "stop"));
-        print(
-                "p99 during %s : without: %.1f ms : %.1f ms before and %.1f ms after = %.2f; %d"
-                        + " failed, the longest took %d ms",
-                what,
-                during,
-                before,
-                after,
-                2 * during / (before + after),
-                all.failed(),
-                all.longestMillis());
+        Live during = live(() -> timed(what, work));
+        long quietSeconds =
+                Math.min(QUIET_SECONDS_MAX, Math.max(QUIET_SECONDS_MIN, during.seconds()));
+        Live without = live(() -> TimeUnit.SECONDS.sleep(quietSeconds));
+        print("  during %s: %s%n  without: %s", what, during, without);
+        print("p99 during %s : without: %.2f", what, during.p99Millis() / without.p99Millis());
     }
 
-    private double p99Millis(Work work) throws IOException, InterruptedException, SQLException {
+    private Live live(Work work) throws IOException, InterruptedException, SQLException {
+        long snapshot = Long.parseLong(cluster.ask(leader, "snapshot").get(0));
+        for (int node = 0; node < NODES; node++) {
+            while (snapshotOf(node) < snapshot) TimeUnit.MILLISECONDS.sleep(100);
+        }
+        // The journal's deletions follow the snapshot.
+        TimeUnit.SECONDS.sleep(SETTLING_SECONDS);
         cluster.ask(leader, "p99");
+        cluster.ask(leader, "start " + KEYS + " " + LIVE_PER_SECOND);
+        long startNanos = System.nanoTime();
         work.run();
-        return Long.parseLong(cluster.ask(leader, "p99").get(0)) / 1e3;
+        Entities.Writes writes = Entities.Writes.of(cluster.ask(leader, "stop"));
+        double p99Millis = Long.parseLong(cluster.ask(leader, "p99").get(0)) / 1e3;
+        return new Live(
+                (long) secondsSince(startNanos), p99Millis, writes, snapshotOf(leader) > snapshot);
+    }
+
+    private long snapshotOf(int node) throws IOException {
+        return Long.parseLong(cluster.ask(node, "replica").get(2));
     }
 
     /** Leaves the nodes with a table whose database is down. */
