@@ -387,7 +387,7 @@ class EntityInspectorTest {
                                 "/exists",
                                 "/items/0/commandType",
                                 "/items/0/cancelled/0",
-                                "/items/0/metadata/operator",
+                                "/items/0/metadata/by",
                                 "/items/2/commandType"))
                 .map(each -> deleted.at(each).asText())
                 .containsExactly("false", "Delete", "expiry", "anonymous", "Replace");

@@ -64,8 +64,9 @@ public final class TablePositions {
     void create(Connection sql, TableRows<?> rows) throws SQLException {
         if (Sql.exists(sql, TABLE) && rows.exist(sql)) return;
         serialize(sql);
-        if (!Sql.exists(sql, TABLE))
+        if (!Sql.exists(sql, TABLE)) {
             Sql.update(sql, "CREATE TABLE " + TABLE + " (" + COLUMNS + ")");
+        }
         if (rows.createStates(sql)) deleteAll(sql);
         if (rows.createHistory(sql)) {
             Sql.update(

@@ -31,11 +31,10 @@ public final class Reports {
     private static final List<String> PARTS = List.of("scan", "table", "import", "yield");
     private static final int NODES = 3;
     private static final int HEAP_MEBIBYTES = 256;
-    private static final int KEYS = Integer.getInteger("keys", 1_000_000);
+    private static final int KEYS = 1_000_000;
     private static final int LIVE_PER_SECOND = 500;
     private static final int LAGGING_PER_SECOND = 1_000;
-    private static final int QUIET_SECONDS_MIN = 20;
-    private static final int QUIET_SECONDS_MAX = Integer.getInteger("quiet", 600);
+    private static final int LIVE_SECONDS = 90;
     private static final int SETTLING_SECONDS = 5;
     private static final int LAG_SECONDS = 60;
     private static final int TURNS = 4;
@@ -77,7 +76,7 @@ public final class Reports {
         try (PartitionsCluster empty = newCluster()) {
             Reports group = new Reports(empty);
             Path file = group.file();
-            group.beside("an import", () -> group.load(file));
+            group.beside("an import", () -> timed("an import", () -> group.load(file)));
             group.warnings();
         }
     }
@@ -89,8 +88,8 @@ public final class Reports {
             Reports group = new Reports(first);
             double submitSeconds = timed("submitting", group::fill);
             if (parts.contains("scan")) {
-                group.beside("a scan", group::scan);
-                group.beside("an export", group::export);
+                group.beside("scans", repeated("a scan", group::scan));
+                group.beside("exports", repeated("an export", group::export));
             }
             if (parts.contains("table")) group.table();
             if (parts.contains("import") || parts.contains("table")) {
@@ -158,17 +157,22 @@ public final class Reports {
     }
 
     /**
-     * Compares the live writes during the work with those of an equally long time after it. A
-     * snapshot decides the p99 of the time that it falls into, so each time starts after one.
+     * Compares the live writes during the work with those after it. A snapshot decides the p99 of
+     * the time that it falls into, so both times must be long enough to have some.
      */
     private void beside(String what, Work work)
             throws IOException, InterruptedException, SQLException {
-        Live during = live(() -> timed(what, work));
-        long quietSeconds =
-                Math.min(QUIET_SECONDS_MAX, Math.max(QUIET_SECONDS_MIN, during.seconds()));
-        Live without = live(() -> TimeUnit.SECONDS.sleep(quietSeconds));
+        Live during = live(work);
+        Live without = live(() -> TimeUnit.SECONDS.sleep(LIVE_SECONDS));
         print("  during %s: %s%n  without: %s", what, during, without);
         print("p99 during %s : without: %.2f", what, during.p99Millis() / without.p99Millis());
+    }
+
+    private static Work repeated(String what, Work work) {
+        return () -> {
+            long startNanos = System.nanoTime();
+            while (secondsSince(startNanos) < LIVE_SECONDS) timed(what, work);
+        };
     }
 
     private Live live(Work work) throws IOException, InterruptedException, SQLException {
@@ -200,7 +204,7 @@ public final class Reports {
             Database database = server.database();
             try (Connection sql = database.connect(Duration.ofMinutes(1));
                     Statement statement = sql.createStatement()) {
-                beside("a refill", () -> refill(database));
+                beside("a refill", () -> timed("a refill", () -> refill(database)));
                 require(number(statement, "SELECT count(*) FROM states"), KEYS, "rows");
                 lag(statement);
             } finally {

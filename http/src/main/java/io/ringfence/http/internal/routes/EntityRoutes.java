@@ -42,8 +42,11 @@ public final class EntityRoutes {
     private static final Body.Limit BODY = Body.Limit.of("a request to change entities", 2 << 20);
     private static final int DEFAULT_LIMIT = 1_000;
 
-    /** The key in an entry's metadata whose value is the name of the token. */
-    private static final String OPERATOR = "operator";
+    /**
+     * The key in an entry's metadata whose value is the name of the token. It is short, because the
+     * bytes of entries limit the rate of an import into a large state.
+     */
+    private static final String OPERATOR = "by";
 
     private static final int BATCHES_MAX = 3;
     private static final long RETRY_MILLIS = 200;
