@@ -18,6 +18,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -125,12 +127,24 @@ public final class KeyFiles {
             if (!mayBeKind && ofEntities) {
                 throw new CommandFailure(Exit.USAGE, "name the kind first: import KIND [FILE]");
             }
-            if (mayBeKind && EntityCalls.hasEntities(client())) {
+            if (mayBeKind && isKind(ofEntities)) {
                 return new EntityImport(this, file, replace)
                         .from(entities == null ? Input.STANDARD : entities);
             }
             if (ofEntities) throw EntityCalls.noEntities();
             return importKeys();
+        }
+
+        /** Without a node's response, a sole word that names no file is a usage error. */
+        private boolean isKind(boolean ofEntities) {
+            try {
+                return EntityCalls.hasEntities(client());
+            } catch (CommandFailure e) {
+                if (ofEntities || Files.exists(Path.of(file))) throw e;
+                throw new CommandFailure(
+                        Exit.USAGE,
+                        "there is no file %s. If it is a kind: %s".formatted(file, e.getMessage()));
+            }
         }
 
         private int importKeys() {
