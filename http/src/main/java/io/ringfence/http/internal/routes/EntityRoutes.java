@@ -42,10 +42,7 @@ public final class EntityRoutes {
     private static final Body.Limit BODY = Body.Limit.of("a request to change entities", 2 << 20);
     private static final int DEFAULT_LIMIT = 1_000;
 
-    /**
-     * The key in an entry's metadata whose value is the name of the token. It is short, because the
-     * bytes of entries limit the rate of an import into a large state.
-     */
+    /** The key in an entry's metadata whose value is the name of the token. */
     private static final String OPERATOR = "by";
 
     private static final int BATCHES_MAX = 3;
@@ -188,11 +185,19 @@ public final class EntityRoutes {
         return Map.of(OPERATOR, request.caller().accountName());
     }
 
+    /** The bytes of its entries limit the rate of an import, so they have no unread metadata. */
+    private boolean showsEntries() {
+        return hosted.tables().stream().anyMatch(table -> table.history().isPresent())
+                || hosted.current()
+                        .map(node -> node.host().table().shared().groupSettings().inspector())
+                        .orElse(true);
+    }
+
     private CompletionStage<Response> importLines(Request request, String name) {
         Kind<?, ?, ?, ?> kind = kind(name);
         boolean replaces = flag(request, "replace");
         Deadline deadline = Deadline.after(Requests.timeout(request, settings));
-        Map<String, String> metadata = metadata(request);
+        Map<String, String> metadata = showsEntries() ? metadata(request) : Map.of();
         request.caller()
                 .audit(
                         (replaces ? "imports and replaces" : "imports")
