@@ -37,7 +37,7 @@ public final class Purge {
     private static final Duration STALL = Duration.ofSeconds(5);
 
     /** What a partition has had left since some time, and when it gets another snapshot. */
-    private record Stall(List<String> left, Deadline patience) {}
+    private record Stall(List<String> left, Deadline deadline) {}
 
     private final List<String> histories;
     private final PurgeWaits waits;
@@ -190,9 +190,9 @@ public final class Purge {
         Stall stall = stalls.get(partition);
         if (stall == null || !stall.left().equals(left)) {
             stalls.put(partition, new Stall(left, Deadline.after(STALL)));
-        } else if (stall.patience().isOver()) {
+        } else if (stall.deadline().isOver()) {
             mark(partition, Index.ZERO);
-            Duration longer = stall.patience().timeout().multipliedBy(2);
+            Duration longer = stall.deadline().timeout().multipliedBy(2);
             stalls.put(partition, new Stall(left, Deadline.after(longer)));
         }
     }

@@ -115,11 +115,11 @@ final class PurgeBarrier {
 
     /** Gives the outboxes a moment to deliver, and returns what they keep, as sentences. */
     List<String> awaitOutboxes() {
-        Deadline patience = Deadline.after(DELIVERY);
+        Deadline deadline = Deadline.after(DELIVERY);
         await(
                 (status, outbox) ->
                         isTable(outbox)
-                                        || patience.isOver()
+                                        || deadline.isOver()
                                         || !outbox.handled()
                                         || outbox.stopped().isPresent()
                                 ? Stream.empty()
