@@ -339,7 +339,8 @@ class RolledBackNodeTest {
         assertThat(run("status")).doesNotContain("Rolled back", "held", "dead letter");
         assertThat(run("inspect", "entities", "card")).contains("too old", "\"last\":\"other\"");
 
-        // The table was up to date above, so it has the migrated states, also of idle entities.
+        // A table that is up to date has the migrated states, also of idle entities.
+        await(() -> assertThat(run("outbox", "list")).contains("cards of cards-0: up to date"));
         assertThat(text("SELECT count(*) FROM cards WHERE state = '{\"last\": \"new\"}'"))
                 .isEqualTo(String.valueOf(UNREADABLE));
         assertThat(text("SELECT key FROM cards WHERE unreadable LIKE '%too old%'")).isEqualTo("a");
