@@ -74,7 +74,8 @@ public record ServerSpace(Database database, Path directory, long walBytesMax) {
             statement.execute("ALTER SYSTEM SET min_wal_size = " + size);
             statement.execute("ALTER SYSTEM SET max_wal_size = " + size);
             statement.execute("SELECT pg_reload_conf()");
-            if (limited) statement.execute("CHECKPOINT");
+            // A checkpoint frees nothing of a sole segment, and adds one if that is almost full.
+            if (limited && walBytes() > SEGMENT_BYTES) statement.execute("CHECKPOINT");
         }
     }
 
