@@ -6,10 +6,16 @@ import io.ringfence.ReplicaHost;
 import io.ringfence.SmallDisk;
 import io.ringfence.TestMember;
 import io.ringfence.internal.memory.NodeDisk;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.Journal;
+import io.ringfence.persistence.postgres.ServerSpace;
 import io.ringfence.protocol.message.HeapLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -28,12 +34,24 @@ final class Disks implements AutoCloseable {
     }
 
     /** Returns once the node has noticed. */
-    void leave(Path directory, ReplicaHost<?, ?> host, int mebibytes) {
+    void leave(Path directory, ReplicaHost<?, ?> host, int mebibytes) throws SQLException {
         NodeDisk disk = NodeDisk.of(host.system());
+        if (real && (long) mebibytes << 20 < ServerSpace.SEGMENT_BYTES) startWalSegment(host);
         if (real) mounted.get(directory).leave(mebibytes);
         else disk.assumeFreeBytes((long) mebibytes << 20);
         TestMember.await(
                 host.system(), () -> assertThat(disk.level()).isNotEqualTo(HeapLevel.ROOM));
+    }
+
+    /** No node can keep its database up if the WAL needs a file that no longer fits (ADR 0078). */
+    private static void startWalSegment(ReplicaHost<?, ?> host) throws SQLException {
+        Database database = Journal.database(host.system().settings().config());
+        try (Connection connection = database.connect(TestMember.TIMEOUT);
+                Statement statement = connection.createStatement()) {
+            statement.execute("SELECT pg_switch_wal()");
+            // The first record creates the file.
+            statement.execute("SELECT pg_logical_emit_message(true, '', '')");
+        }
     }
 
     void free(Path directory, ReplicaHost<?, ?> host) {

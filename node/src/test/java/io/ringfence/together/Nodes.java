@@ -138,7 +138,7 @@ final class Nodes implements AutoCloseable {
         return orders;
     }
 
-    void fillDisk(int node, int freeMebibytes) {
+    void fillDisk(int node, int freeMebibytes) throws SQLException {
         disks.leave(directories.get(node), hosts.get(node), freeMebibytes);
     }
 
