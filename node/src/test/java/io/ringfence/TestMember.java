@@ -18,6 +18,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.runtime.HostPort;
+import io.ringfence.protocol.partition.MoveRules;
+import io.ringfence.protocol.partition.Placement;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
@@ -139,6 +141,22 @@ public class TestMember implements AutoCloseable {
                             assertion.run();
                             return null;
                         });
+    }
+
+    /** The first leaders of partitions hand over a few seconds after the nodes have started. */
+    public static void awaitPreferredLeaders(ReplicaHost<?, ?> host, Group<?, ?, ?> group) {
+        await(host.system(), () -> assertPreferredLeaders(host.partitioned(group)));
+    }
+
+    private static void assertPreferredLeaders(HostedPartitions<?, ?> group) {
+        Placement table = group.current().orElseThrow().view().table();
+        assertThat(group.cluster().toCompletableFuture().join())
+                .map(partition -> partition.leader().map(ReplicaStatus::replica))
+                .isNotEmpty()
+                .isEqualTo(
+                        table.rows().stream()
+                                .map(row -> MoveRules.leader(table, row, table.nodes().keySet()))
+                                .toList());
     }
 
     /** Waits until the actor system has terminated. */

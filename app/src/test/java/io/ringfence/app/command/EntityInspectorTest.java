@@ -110,6 +110,7 @@ class EntityInspectorTest {
                             .start());
             SERVERS.add(OperatorHttp.start(HOSTS.get(i), "127.0.0.1", 0));
         }
+        TestMember.awaitPreferredLeaders(HOSTS.get(0), SHOP);
         Stream.concat(ARTICLES.stream(), Stream.of("s", "u"))
                 .map(
                         key ->

@@ -12,6 +12,7 @@ import io.ringfence.PartitionStatus;
 import io.ringfence.ReadModel;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
+import io.ringfence.ReplicaStatus;
 import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
@@ -29,6 +30,7 @@ import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.Token;
 import io.ringfence.persistence.Journal;
+import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.table.StateTable;
@@ -48,6 +50,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +160,7 @@ class ErasureTest {
                     HttpListening.at("127.0.0.1", 0).withToken(Token.read(tokens));
             SERVERS.add(OperatorHttp.start(HOSTS.get(i), listening));
         }
+        TestMember.awaitPreferredLeaders(HOSTS.get(0), SHOP);
     }
 
     @AfterAll
@@ -290,27 +294,22 @@ class ErasureTest {
                 sql(node, sql);
             }
         }
-        HOSTS.get(0)
-                .partitioned(SHOP)
-                .snapshot(TIMEOUT)
-                .toCompletableFuture()
-                .join()
-                .forEach(Outcome::orElseThrow);
+        snapshotOnAllReplicas();
+        return last.at().index();
+    }
+
+    private static void snapshotOnAllReplicas() {
+        var shop = HOSTS.get(0).partitioned(SHOP);
+        List<EntryId> expected = new ArrayList<>();
+        for (Outcome<EntryId> marker : shop.snapshot(TIMEOUT).toCompletableFuture().join()) {
+            expected.addAll(Collections.nCopies(HOSTS.size(), marker.orElseThrow()));
+        }
         await(
                 () ->
-                        assertThat(
-                                        HOSTS.get(0)
-                                                .partitioned(SHOP)
-                                                .cluster()
-                                                .toCompletableFuture()
-                                                .join())
+                        assertThat(shop.cluster().toCompletableFuture().join())
                                 .flatMap(PartitionStatus::replicas)
-                                .allMatch(
-                                        replica ->
-                                                replica.reachable()
-                                                        && replica.snapshot()
-                                                                .equals(replica.last())));
-        return last.at().index();
+                                .map(ReplicaStatus::snapshot)
+                                .isEqualTo(expected));
     }
 
     @SuppressWarnings("unchecked") // each group of entities has these types
