@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -126,5 +127,21 @@ class ContainedLibrariesIT {
             }
         }
         assertThat(listed).as("the versions in SECURITY.md").isEqualTo(contained);
+    }
+
+    /**
+     * Akka's copy names no version, and its POM names a wrong one. So the digest stands for the
+     * version, which is {@code protobufJavaVersion} in the build of that Akka release.
+     */
+    @Test
+    void theSecurityPolicyNamesTheVersionOfAkkasProtobuf() throws IOException {
+        assertThat(partsOfTheApplication())
+                .filteredOn(part -> part.getFileName().toString().startsWith("akka-protobuf"))
+                .singleElement(InstanceOfAssertFactories.PATH)
+                .as("for a new jar, update its version and the advisories in SECURITY.md")
+                .hasDigest(
+                        "SHA-256",
+                        "0c9d344a12e86bba8770f3048579470c7cd787a0f4dd98f863ee453aa88a5827");
+        assertThat(Path.of("../SECURITY.md")).content().contains("protobuf-java 3.16.1");
     }
 }
