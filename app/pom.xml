@@ -279,5 +279,37 @@
                 </plugins>
             </build>
         </profile>
+        <profile>
+            <!-- A release publishes ringfence.jar, for operators without a clone: see scripts/release. -->
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>build-helper-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <!-- Shade does not attach a jar that it writes to a path of our choice. -->
+                                <id>standalone</id>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>attach-artifact</goal>
+                                </goals>
+                                <configuration>
+                                    <artifacts>
+                                        <artifact>
+                                            <!-- The gpg plugin cannot sign a file with ".." in its path. -->
+                                            <file>${maven.multiModuleProjectDirectory}/node/target/ringfence.jar</file>
+                                            <type>jar</type>
+                                            <classifier>standalone</classifier>
+                                        </artifact>
+                                    </artifacts>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
     </profiles>
 </project>

@@ -2,7 +2,10 @@ package io.ringfence.multijvm.guides;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.BuildsAhead;
+import io.ringfence.multijvm.harness.ClientAccess;
+import io.ringfence.multijvm.harness.NodeClient;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Terminal;
@@ -42,6 +45,7 @@ class ReleaseIT {
                     "app",
                     "testkit",
                     "spring-boot-starter");
+    private static final String STANDALONE = "-standalone.jar";
     private static final Duration BUILD = Duration.ofMinutes(30);
     private static final Path RELEASED = Path.of("target", "release").toAbsolutePath();
 
@@ -96,9 +100,11 @@ class ReleaseIT {
 
     private static List<Path> artifacts() {
         List<String> endings = List.of(".pom", ".jar", "-sources.jar", "-javadoc.jar");
-        return Stream.concat(
+        return Stream.of(
                         POMS.stream().map(module -> file(module, ".pom")),
-                        JARS.stream().flatMap(m -> endings.stream().map(e -> file(m, e))))
+                        JARS.stream().flatMap(m -> endings.stream().map(e -> file(m, e))),
+                        Stream.of(file("app", STANDALONE)))
+                .flatMap(files -> files)
                 .toList();
     }
 
@@ -139,6 +145,47 @@ class ReleaseIT {
     }
 
     @Test
+    void anOperatorFetchesTheStandaloneJarAndRunsCommands() throws IOException {
+        String fetch =
+                "mvn dependency:copy -Dartifact=io.ringfence:ringfence-app:%s:jar:standalone"
+                        + " -DoutputDirectory=.";
+        assertThat(Path.of("../docs/internals/releasing.md"))
+                .content()
+                .containsPattern(fetch.formatted("[\\d.]+"));
+        Path repository = LocalRepository.with(RELEASED.resolve("repository/io/ringfence"));
+        LocalRepository.run(repository, fetch.formatted(VERSION), project, "fetch").succeeds(BUILD);
+        Path jar = project.resolve(file("app", STANDALONE).getFileName());
+
+        assertRunsANode(jar);
+    }
+
+    private void assertRunsANode(Path jar) {
+        assertThat(outputOf(jar, "--version")).contains("Ringfence " + VERSION + "\n");
+
+        int http = Ports.free();
+        String start =
+                "java -jar '%s' node --replica r1 --voters r1 --port %d --seeds 127.0.0.1:%<d"
+                        + " --http-port %d --data-dir '%s'";
+        Path data = project.resolve("data");
+        Terminal node =
+                Terminal.run(start.formatted(jar, Ports.free(), http, data), project, "node");
+        NodeClient client = NodeClient.at(http, ClientAccess.of(List.of()));
+        Await.until(
+                "the node takes a write",
+                TestCluster.FORMING,
+                () -> client.put("k", "the value").isDone(),
+                node::output);
+        assertThat(outputOf(jar, "get k --url http://127.0.0.1:" + http)).startsWith("the value");
+        node.end();
+    }
+
+    private String outputOf(Path jar, String command) {
+        Terminal java = Terminal.run("java -jar '" + jar + "' " + command, project, "command");
+        java.succeeds(TestCluster.FORMING);
+        return java.output();
+    }
+
+    @Test
     void theBomListsOnlyRingfenceAkkaAndScala() throws IOException {
         String bom = Files.readString(file("bom", ".pom"));
         assertThat(bom).doesNotContain("<parent>");
@@ -162,6 +209,7 @@ class ReleaseIT {
                         .content()
                         .doesNotContain("<groupId>io.ringfence", "<groupId>com.typesafe.akka");
             }
+            if (name.toString().endsWith(STANDALONE)) assertRunsANode(other);
         }
     }
 
