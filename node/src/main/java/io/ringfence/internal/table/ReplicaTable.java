@@ -12,7 +12,6 @@ import io.ringfence.internal.context.TableLag;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
-import io.ringfence.protocol.log.Log;
 import java.util.Optional;
 
 /** A table on one replica: it follows while this node leads, and reports its lag. Thread-safe. */
@@ -80,25 +79,7 @@ public final class ReplicaTable {
         Known now = known;
         if (!now.token().equals(fence.get())) return TableLag.unknown(Long.MAX_VALUE);
         if (now.position() == null) return TableLag.unknown(now.sinceMillis());
-        TablePosition position = now.position();
-        Index next = position.entry().index().next();
-        long entries = Math.max(0, published.applied().at().minus(position.entry().index()));
-        Log log = published.replica().orElseThrow().state().log();
-        long sinceMillis = Long.MAX_VALUE;
-        if (!next.isAfter(log.base().index())) sinceMillis = position.progress().stampMillis();
-        else if (entries > 0 && log.idAt(next).isPresent()) sinceMillis = log.stampAt(next);
-        if (position.refill() != null) {
-            return new TableLag(
-                    Math.max(1, entries),
-                    Optional.of(EntryId.ZERO),
-                    sinceMillis,
-                    Optional.of(position.refill().compared()));
-        }
-        EntryId oldest = log.idAt(next).orElse(new EntryId(position.entry().epoch(), next));
-        return new TableLag(
-                entries,
-                Optional.of(oldest).filter(any -> entries > 0),
-                sinceMillis,
-                Optional.empty());
+        Index applied = published.applied().at();
+        return now.position().lag(applied, published.replica().orElseThrow().state().log());
     }
 }

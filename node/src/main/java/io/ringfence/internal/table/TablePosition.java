@@ -1,6 +1,10 @@
 package io.ringfence.internal.table;
 
+import io.ringfence.internal.context.TableLag;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Index;
+import io.ringfence.protocol.log.Log;
+import java.util.Optional;
 
 /**
  * How far a table has followed one partition. The database stores it as JSON, in the transaction
@@ -57,6 +61,27 @@ record TablePosition(
     TablePosition refilling(boolean all, long missedIndex, long missedMillis) {
         Refill running = refill == null ? Refill.CHECK : refill;
         return with(progress, running.and(all, missedIndex, missedMillis));
+    }
+
+    /** What the table lacks of a replica with that log. */
+    TableLag lag(Index applied, Log log) {
+        Index next = entry().index().next();
+        long entries = Math.max(0, applied.minus(entry().index()));
+        long sinceMillis = Long.MAX_VALUE;
+        if (!next.isAfter(log.base().index())) sinceMillis = progress.stampMillis();
+        else if (entries > 0 && log.idAt(next).isPresent()) sinceMillis = log.stampAt(next);
+        if (refill != null) {
+            return new TableLag(
+                    Math.max(1, entries),
+                    Optional.of(EntryId.ZERO),
+                    sinceMillis,
+                    Optional.of(refill.compared()));
+        }
+        // The log may be compacted, and then the epoch of the next entry is a guess.
+        EntryId guess = progress.index() == 0 ? EntryId.ZERO : new EntryId(entry().epoch(), next);
+        Optional<EntryId> oldest = Optional.of(log.idAt(next).orElse(guess));
+        return new TableLag(
+                entries, oldest.filter(any -> entries > 0), sinceMillis, Optional.empty());
     }
 
     /** Whether the table has passed that entry. A refill may still doubt its rows. */
