@@ -160,6 +160,7 @@
                                 <include>io/ringfence/CapturedLog.class</include>
                                 <include>io/ringfence/Disk*.class</include>
                                 <include>io/ringfence/Ledger*.class</include>
+                                <include>io/ringfence/Secret.class</include>
                                 <include>io/ringfence/SmallDisk.class</include>
                                 <include>io/ringfence/TestMember.class</include>
                                 <include>io/ringfence/TcpProxy*.class</include>

@@ -1,8 +1,10 @@
 package io.ringfence.app.command;
 
+import static io.ringfence.Secret.SECRET;
+import static io.ringfence.Secret.filesWithSecret;
+import static io.ringfence.Secret.hasSecret;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -38,14 +40,12 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.table.StateTable;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.sql.Connection;
@@ -81,12 +81,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ErasureTest {
-    /** Nothing repeats in it, so a compressor has to copy it. */
-    private static final String SECRET = "QZJXKVWYFGHBMPUDLNRT";
-
-    /** PostgreSQL's compression puts a control byte after that many, and TOAST splits values. */
-    private static final int FRAGMENT_BYTES = 8;
-
     private static final int LATE = 8;
 
     private static final Group<?, ?, ?> SHOP =
@@ -425,35 +419,6 @@ class ErasureTest {
                 HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
         assertThat(response.statusCode()).as(path).isEqualTo(200);
         return response.body();
-    }
-
-    private static List<String> filesWithSecret(Path path) throws IOException {
-        File[] children = path.toFile().listFiles();
-        List<String> found = new ArrayList<>();
-        if (children != null) {
-            for (File child : children) found.addAll(filesWithSecret(child.toPath()));
-            return found;
-        }
-        try {
-            return hasSecret(Files.readAllBytes(path))
-                    ? List.of(path.toRealPath().toString())
-                    : found;
-        } catch (NoSuchFileException deletedMeanwhile) {
-            return found;
-        }
-    }
-
-    private static boolean hasSecret(byte[] bytes) {
-        int letters = 0;
-        for (int end = 1; end <= bytes.length; end++) {
-            letters = bytes[end - 1] >= 'A' && bytes[end - 1] <= 'Z' ? letters + 1 : 0;
-            if (letters >= FRAGMENT_BYTES
-                    && SECRET.contains(
-                            new String(bytes, end - FRAGMENT_BYTES, FRAGMENT_BYTES, ISO_8859_1))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     @Test

@@ -1,20 +1,13 @@
 package io.ringfence.multijvm.guides;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.NodeProcess;
+import io.ringfence.multijvm.harness.Sources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
-/** A release of {@code examples/bank}, as the text of its sources by file name. */
-record BankRelease(String name, Map<String, String> sources) {
+/** A release of {@code examples/bank}. */
+record BankRelease(String name, Sources sources) {
     static final long REWARDED_CENTS = 777;
 
     private static final Path EXAMPLE = Path.of("../examples/bank/src/main").toAbsolutePath();
@@ -53,40 +46,47 @@ record BankRelease(String name, Map<String, String> sources) {
             """;
 
     static BankRelease example() throws IOException {
-        Map<String, String> sources = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(EXAMPLE.resolve("java"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                sources.put(file.getFileName().toString(), Files.readString(file));
-            }
-        }
-        return new BankRelease("bank", sources);
+        return new BankRelease("bank", Sources.below(EXAMPLE.resolve("java")));
     }
 
     /** A debit of {@link #REWARDED_CENTS} is sent to a new kind, and counted in a new field. */
     static BankRelease withRewards() throws IOException {
         String debit = "return book(c.transfer(), new Debited(";
         String counted = "s.rewarded() + (e.cents() == " + REWARDED_CENTS + " ? 1 : 0)";
-        return new BankRelease("bank-rewards", example().sources())
-                .with("Rewards.java", Files.readString(REWARDS))
-                .replace("Main.java", "new Transfer()", "new Transfer(), new Rewards()")
-                .replace("Account.java", debit, REWARDING + debit)
-                .replace("Account.java", "long credits", "long credits, long rewarded")
-                .replace("Account.java", "false, 0", "false, 0, 0")
-                .replace("Account.java", "GIFT_CENTS, 0", "GIFT_CENTS, 0, 0")
-                .replace("Account.java", "+ 1, s.credits()", "+ 1, s.credits(), " + counted)
-                .replace("Account.java", "s.credits() + 1", "s.credits() + 1, s.rewarded()");
+        Sources sources =
+                example()
+                        .sources()
+                        .with("Rewards.java", Files.readString(REWARDS))
+                        .replace("Main.java", "new Transfer()", "new Transfer(), new Rewards()")
+                        .replace("Account.java", debit, REWARDING + debit)
+                        .replace("Account.java", "long credits", "long credits, long rewarded")
+                        .replace("Account.java", "false, 0", "false, 0, 0")
+                        .replace("Account.java", "GIFT_CENTS, 0", "GIFT_CENTS, 0, 0")
+                        .replace("Account.java", "+ 1, s.credits()", "+ 1, s.credits(), " + counted)
+                        .replace(
+                                "Account.java", "s.credits() + 1", "s.credits() + 1, s.rewarded()");
+        return new BankRelease("bank-rewards", sources);
     }
 
     /** Also renames one field of the account, and moves three into a record. */
     static BankRelease restructured() throws IOException {
-        return new BankRelease("bank-restructured", withRewards().sources())
-                .replace("Account.java", "public record State(", MIGRATING + "public record Flat(")
-                .replace("Reports.java", "(%1$s ->> 'cents')", eitherOf("cents", "balance"))
-                .replace("Reports.java", "(%1$s ->> 'debits')", eitherOf("debits", "counts,debits"))
-                .replace(
-                        "Reports.java",
-                        "(%1$s ->> 'credits')",
-                        eitherOf("credits", "counts,credits"));
+        Sources sources =
+                withRewards()
+                        .sources()
+                        .replace(
+                                "Account.java",
+                                "public record State(",
+                                MIGRATING + "public record Flat(")
+                        .replace("Reports.java", "(%1$s ->> 'cents')", eitherOf("cents", "balance"))
+                        .replace(
+                                "Reports.java",
+                                "(%1$s ->> 'debits')",
+                                eitherOf("debits", "counts,debits"))
+                        .replace(
+                                "Reports.java",
+                                "(%1$s ->> 'credits')",
+                                eitherOf("credits", "counts,credits"));
+        return new BankRelease("bank-restructured", sources);
     }
 
     /** A history keeps the states as the release of their time had them. */
@@ -94,25 +94,9 @@ record BankRelease(String name, Map<String, String> sources) {
         return "coalesce(%1$s ->> '" + field + "', %1$s #>> '{" + path + "}')";
     }
 
-    private BankRelease replace(String file, String text, String replacement) {
-        assertThat(sources.get(file)).containsOnlyOnce(text);
-        return with(file, sources.get(file).replace(text, replacement));
-    }
-
-    private BankRelease with(String file, String text) {
-        Map<String, String> changed = new TreeMap<>(sources);
-        changed.put(file, text);
-        return new BankRelease(name, changed);
-    }
-
     /** Returns the class path. */
     String compile() throws IOException {
-        Path directory = Files.createDirectories(Path.of("target", "releases", name + "-sources"));
-        List<Path> files = new ArrayList<>();
-        for (Map.Entry<String, String> source : sources.entrySet()) {
-            files.add(Files.writeString(directory.resolve(source.getKey()), source.getValue()));
-        }
-        Path classes = Application.compile(name, NodeProcess.jar(), files);
+        Path classes = sources.compile(name);
         // Ringfence comes first, so that its class data sharing archive matches.
         return NodeProcess.jar() + ":" + classes + ":" + EXAMPLE.resolve("resources");
     }

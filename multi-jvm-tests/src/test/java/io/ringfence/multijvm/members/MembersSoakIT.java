@@ -32,7 +32,9 @@ class MembersSoakIT {
     @DisplayName("a fourth replica is added, promoted and removed, ten times, and loses no write")
     void aReplicaIsAddedAndRemovedRepeatedly() {
         try (TestCluster cluster = TestCluster.start(ClusterPlan.three("soak-members"));
-                WriteLoad load = WriteLoad.startPatient(cluster, "members", 8, 200, CLIENT)) {
+                WriteLoad load = WriteLoad.startPatient(cluster, "members", 8, 100, CLIENT);
+                // The other clients all wait for their first write through a JVM that is starting.
+                WriteLoad staying = WriteLoad.startPinned(cluster, "stay", 1, 100, CLIENT)) {
             for (int round = 1; round <= ROUNDS; round++) {
                 cluster.add("r4");
                 cluster.start("r4");
@@ -52,12 +54,15 @@ class MembersSoakIT {
                         round, (votes - begun) / 1_000_000);
             }
             Tally tally = load.stop();
+            Tally stayed = staying.stop();
             ReplicaView last = cluster.awaitConverged(TestCluster.FORMING);
             Report.line(
-                    "%d rounds, longest gap %d ms: %s",
-                    ROUNDS, tally.longestGap().toMillis(), tally);
+                    "%d rounds, longest gap %d ms, and %d ms with the new node: %s",
+                    ROUNDS, stayed.longestGap().toMillis(), tally.longestGap().toMillis(), tally);
             NodeClient client = cluster.node(last.replica()).client();
             tally.verify(client);
+            stayed.verify(client);
+            assertThat(stayed.errors()).isEmpty();
             tally.verifyEpochsDoNotOverlap();
             assertThat(tally.errors()).allSatisfy(error -> verifyDropped(error, client));
         }
@@ -88,6 +93,8 @@ class MembersSoakIT {
             NodeClient client =
                     cluster.node(cluster.awaitLeader(TestCluster.FAILOVER).replica()).client();
             for (int i = 0; i < VALUES; i++) client.put("large/" + i, LARGE).done();
+            // Otherwise the time depends on how much is still in the log, whose copy is not paced.
+            cluster.snapshot();
             ReplicaView leader = cluster.awaitConverged(TestCluster.FORMING);
             String lost = leader.replica().equals("r2") ? "r3" : "r2";
             try (WriteLoad load = WriteLoad.startPatient(cluster, "replace", 8, 200, CLIENT)) {

@@ -1,0 +1,42 @@
+package io.ringfence.multijvm.orders;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * One thing that the model and the service must agree on.
+ *
+ * @param place such as {@code entity}, {@code row} or {@code timer expiry}
+ * @param entity as {@code KIND/KEY}
+ */
+record Fact(String place, String entity) {
+    static String kindOf(String entity) {
+        return entity.substring(0, entity.indexOf('/'));
+    }
+
+    static String customerOf(String entity) {
+        return Command.customerOf(entity.substring(entity.indexOf('/') + 1));
+    }
+
+    /** A state in a form that is equal for all releases. */
+    static String text(JsonNode state) {
+        if (!state.isObject()) return state.asText();
+        Map<String, String> fields = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> field : state.properties()) {
+            JsonNode value = field.getValue();
+            if (field.getKey().equals("price")) {
+                long cents = value.get("euros").asLong() * 100 + value.get("cents").asLong();
+                fields.put("cents", String.valueOf(cents));
+            } else if (!value.isNull()) {
+                fields.put(field.getKey(), text(value));
+            }
+        }
+        return fields.toString();
+    }
+
+    @Override
+    public String toString() {
+        return place + " of " + entity;
+    }
+}

@@ -1,0 +1,223 @@
+package io.ringfence.multijvm.orders;
+
+import static io.ringfence.multijvm.orders.Command.DISTANT;
+import static io.ringfence.multijvm.orders.OrdersCluster.NODES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ringfence.multijvm.harness.Answer;
+import io.ringfence.multijvm.harness.Await;
+import io.ringfence.multijvm.harness.TestCluster;
+import io.ringfence.multijvm.harness.load.Workers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.IntStream;
+
+/**
+ * The clients of the service, which keep the model up to date. They send each command to any node,
+ * also to one that is about to be killed. A customer has one client.
+ */
+final class OrdersLoad implements AutoCloseable {
+    static final int FULL = 507;
+
+    private static final int AWAITS_UPGRADE = 501;
+    private static final int FAILED = 409;
+    private static final int CLIENTS = 4;
+    private static final int COMMANDS_PER_CUSTOMER = 8;
+    private static final int MORE = 60;
+    private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    private final TestCluster cluster;
+    private final OrdersCluster nodes;
+    private final Workers workers = new Workers();
+    private final ReadWriteLock gate = new ReentrantReadWriteLock(true);
+    private final AtomicLong numbers = new AtomicLong();
+    private final AtomicLong acknowledged = new AtomicLong();
+    private final AtomicLong unknown = new AtomicLong();
+    private final Map<Integer, Long> rejections = new ConcurrentHashMap<>();
+    private volatile OrdersModel model = new OrdersModel();
+
+    /** The release whose names the clients use. */
+    private volatile int release;
+
+    /** After a rollback, the entities of customers below this number may have later names. */
+    private volatile long earlierThan;
+
+    /** Those of these customers who got a command. Their messages and timers may wait. */
+    private final Set<String> waiting = ConcurrentHashMap.newKeySet();
+
+    OrdersLoad(TestCluster cluster, OrdersCluster nodes) {
+        this.cluster = cluster;
+        this.nodes = nodes;
+    }
+
+    OrdersModel model() {
+        return model;
+    }
+
+    /** Expects what a backup contains. */
+    void restore(OrdersModel saved) {
+        model = saved.copy();
+    }
+
+    void use(int later) {
+        release = Math.max(release, later);
+    }
+
+    /** The latest release that any node has run. */
+    int release() {
+        return release;
+    }
+
+    void beginRollback() {
+        earlierThan = Long.MAX_VALUE;
+    }
+
+    /** No node runs the later release any more. */
+    void completeRollback() {
+        earlierThan = numbers.get() + 1;
+    }
+
+    void rollForward() {
+        earlierThan = 0;
+        waiting.clear();
+    }
+
+    /** Whether the model knows what the customer's entities must contain. */
+    boolean isSettled(String customer) {
+        return !waiting.contains(customer) && !model.isUnknown(customer);
+    }
+
+    void start(long seed) {
+        List<Client> clients =
+                IntStream.range(0, CLIENTS)
+                        .mapToObj(n -> new Client(new SplittableRandom(seed * CLIENTS + n)))
+                        .toList();
+        workers.start(
+                CLIENTS,
+                INTERVAL,
+                (client, turn) -> with(gate.readLock(), () -> clients.get(client).take(turn)));
+    }
+
+    private final class Client {
+        private final SplittableRandom random;
+        private final List<Long> customers = new ArrayList<>();
+
+        Client(SplittableRandom random) {
+            this.random = random;
+        }
+
+        void take(int turn) {
+            if (turn % COMMANDS_PER_CUSTOMER == 0) customers.add(numbers.incrementAndGet());
+            int last = customers.size() - 1;
+            long number = customers.get(random.nextInt(8) == 0 ? random.nextInt(last + 1) : last);
+            String customer = "c" + number;
+            if (model.isUnknown(customer)) return;
+            if (number < earlierThan) waiting.add(customer);
+            Command command = draw(customer);
+            if (send(NODES.get(random.nextInt(NODES.size())), command)) return;
+            if (command.hasLaterName() || number < earlierThan) {
+                rejections.merge(AWAITS_UPGRADE, 1L, Long::sum);
+            } else {
+                throw new AssertionError("nothing is new in it, but it waits: " + command);
+            }
+        }
+
+        private Command draw(String customer) {
+            boolean isNew = model.state("customer/" + customer).isEmpty();
+            boolean phones = nodes.has(release, Change.FIELD);
+            int choice = random.nextInt(12);
+            if (isNew || choice == 0) {
+                return Command.register(customer, "Name " + choice, phones && choice % 4 == 0);
+            }
+            String id = customer + "-" + numbers.incrementAndGet();
+            Duration due = random.nextInt(3) > 0 ? DISTANT : Duration.ofSeconds(random.nextInt(4));
+            if (choice == 1 && nodes.has(release, Change.KIND)) return Command.grant(id, due);
+            List<String> open = model.openOrders(customer);
+            if (open.isEmpty() || choice < 7) {
+                return Command.place(id, "Street " + id, 1 + random.nextInt(100_000), due);
+            }
+            String order = open.get(random.nextInt(open.size()));
+            if (choice == 7) return Command.extend(order, DISTANT.plusMinutes(numbers.get()));
+            return choice == 8 ? Command.cancel(order) : Command.pay(order);
+        }
+    }
+
+    /** Returns false if the command needs another release. */
+    private boolean send(String node, Command command) {
+        Answer<JsonNode> answer = nodes.submit(node, command);
+        assertThat(answer.isRejected(FAILED)).as("%s: %s", command, answer).isFalse();
+        if (answer.isRejected(AWAITS_UPGRADE)) return false;
+        if (answer instanceof Answer.Rejected<JsonNode> rejected) {
+            rejections.merge(rejected.status(), 1L, Long::sum);
+        } else if (answer.isDone()) {
+            model.apply(command);
+            acknowledged.incrementAndGet();
+        } else {
+            model.mayHaveApplied(command);
+            unknown.incrementAndGet();
+        }
+        return true;
+    }
+
+    /** Repeats the command until it is applied, or turns out to need another release. */
+    void complete(Command command) {
+        model.mayHaveApplied(command);
+        Await.until(
+                command + " has an outcome",
+                TestCluster.FORMING,
+                () ->
+                        !send(nodes.gateway().replica(), command)
+                                || !model.isUnknown(command.customer()),
+                cluster::describe);
+    }
+
+    /** Waits until the clients have had further commands acknowledged. */
+    void awaitMore() {
+        workers.awaitMore(cluster, MORE, TestCluster.FORMING, acknowledged::get);
+    }
+
+    void awaitRejection(int status) {
+        workers.awaitMore(
+                cluster, 1, TestCluster.FORMING, () -> rejections.getOrDefault(status, 0L));
+    }
+
+    /** Runs the work while no client has a command in flight. */
+    void held(Runnable work) {
+        with(
+                gate.writeLock(),
+                () -> {
+                    workers.check();
+                    work.run();
+                });
+    }
+
+    private static void with(Lock lock, Runnable work) {
+        lock.lock();
+        try {
+            work.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "%s commands acknowledged, %s unknown, rejected by status %s"
+                .formatted(acknowledged, unknown, rejections);
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+    }
+}

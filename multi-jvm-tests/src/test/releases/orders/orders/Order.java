@@ -1,0 +1,122 @@
+package orders;
+
+import io.ringfence.api.Context;
+import io.ringfence.api.Decision;
+import io.ringfence.entity.Entity;
+import java.time.Instant;
+
+/**
+ * Expires unless it is paid, and is shipped by an outbox. It ignores a repeated command of a
+ * client, and counts the commands of customers and of the outbox.
+ */
+public final class Order implements Entity<Order.State, Order.Command, Order.Event, Void> {
+    public enum Status {
+        NONE,
+        OPEN,
+        EXPIRED,
+        CANCELLED,
+        PAID
+    }
+
+    public record Progress(Status status, long deadline, int confirmations, int shipments) {}
+
+    public record State(String customer, String address, long cents, Progress progress) {}
+
+    public sealed interface Command {
+        String id();
+    }
+
+    public record Place(String id, String customer, String address, long cents, long deadline)
+            implements Command {}
+
+    public record Extend(String id, long deadline) implements Command {}
+
+    public record Cancel(String id) implements Command {}
+
+    public record Pay(String id) implements Command {}
+
+    public record Confirm(String id) implements Command {}
+
+    public record Ship(String id) implements Command {}
+
+    public sealed interface Event {}
+
+    public record Placed(String customer, String address, long cents, long deadline)
+            implements Event {}
+
+    public record Paid(long cents) implements Event {}
+
+    public record Changed(Status status, long deadline) implements Event {}
+
+    public record Counted(int confirmations, int shipments) implements Event {}
+
+    @Override
+    public String name() {
+        return "order";
+    }
+
+    @Override
+    public String key(Command command) {
+        return command.id();
+    }
+
+    @Override
+    public State empty() {
+        return new State("", "", 0, new Progress(Status.NONE, 0, 0, 0));
+    }
+
+    @Override
+    public Decision<Event, Void> decide(State state, Context context, Command command) {
+        Status status = state.progress().status();
+        if (status == Status.NONE) {
+            if (!(command instanceof Place c)) return Decision.reply(null);
+            return send(new Customer.Charge(c.customer(), c.id(), c.cents()))
+                    .schedule("expiry", Instant.ofEpochMilli(c.deadline()))
+                    .persist(new Placed(c.customer(), c.address(), c.cents(), c.deadline()), null);
+        }
+        if (command instanceof Confirm) return Decision.persist(new Counted(1, 0), null);
+        if (command instanceof Ship) return Decision.persist(new Counted(0, 1), null);
+        if (status != Status.OPEN) return Decision.reply(null);
+        if (command instanceof Extend c && c.deadline() > state.progress().deadline()) {
+            return Decision.schedule("expiry", Instant.ofEpochMilli(c.deadline()))
+                    .persist(new Changed(Status.OPEN, c.deadline()), null);
+        }
+        if (command instanceof Cancel) {
+            return Decision.cancel("expiry")
+                    .schedule("removal", context.time().plusSeconds(2))
+                    .persist(new Changed(Status.CANCELLED, 0), null);
+        }
+        if (!(command instanceof Pay)) return Decision.reply(null);
+        return Decision.cancel("expiry")
+                .publish("payments")
+                .publish("parcels")
+                .persist(new Paid(state.cents()), null);
+    }
+
+    /** Each timer refunds, so one that fires twice shows in the customer's state. */
+    @Override
+    public Decision<Event, Void> onTimer(State state, Context context, String id, String timer) {
+        var refund = new Customer.Refund(state.customer(), state.cents());
+        if (timer.equals("removal")) return delete().send(refund).reply(null);
+        return send(refund).persist(new Changed(Status.EXPIRED, 0), null);
+    }
+
+    @Override
+    public State apply(State s, Event event) {
+        if (event instanceof Placed e) {
+            Progress open = new Progress(Status.OPEN, e.deadline(), 0, 0);
+            return new State(e.customer(), e.address(), e.cents(), open);
+        }
+        return new State(s.customer(), s.address(), s.cents(), apply(s.progress(), event));
+    }
+
+    private static Progress apply(Progress p, Event event) {
+        if (event instanceof Counted e) {
+            int confirmations = p.confirmations() + e.confirmations();
+            int shipments = p.shipments() + e.shipments();
+            return new Progress(p.status(), p.deadline(), confirmations, shipments);
+        }
+        Changed e = event instanceof Changed changed ? changed : new Changed(Status.PAID, 0);
+        return new Progress(e.status(), e.deadline(), p.confirmations(), p.shipments());
+    }
+}
