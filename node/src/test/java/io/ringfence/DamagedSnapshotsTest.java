@@ -173,7 +173,7 @@ class DamagedSnapshotsTest {
                                 .extracting(Event.Quarantined::reason)
                                 .singleElement()
                                 .asString()
-                                .contains("restore its database from a backup"));
+                                .contains("backup with ringfence restore"));
         assertThat(nodes.get(0).status().role()).isEqualTo("quarantined");
         assertThat(nodes.get(0).status().quarantine()).isPresent();
     }

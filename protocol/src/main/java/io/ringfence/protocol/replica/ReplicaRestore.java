@@ -135,8 +135,8 @@ final class ReplicaRestore {
                 + m.reason()
                 + kept.refused().map(r -> "; the one after, " + r.id() + ", was too").orElse("")
                 + (isSoleVoter(s)
-                        ? "; no other replica can rebuild this one: restore its database from a"
-                                + " backup"
+                        ? "; no other replica can rebuild this one: create a new group from a"
+                                + " backup with ringfence restore"
                         : "");
     }
 

@@ -248,7 +248,8 @@ class ReplicaRestoreTest {
         ReplicaRules rules = ReplicaRules.of(Replicas.ROSTER, 1_000, ReplicaScene.SNAPSHOTS);
         ReplicaDecision decision = rules.on(alone, VolatileState.NONE, lost(AT_4));
         Event.Quarantined event = (Event.Quarantined) decision.events().get(0);
-        assertThat(event.reason()).contains("no other replica can rebuild this one", "backup");
+        assertThat(event.reason())
+                .contains("no other replica can rebuild this one", "backup with ringfence restore");
     }
 
     @Test
