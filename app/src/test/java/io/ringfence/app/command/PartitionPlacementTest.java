@@ -118,7 +118,8 @@ class PartitionPlacementTest {
                 CompletableFuture.supplyAsync(() -> run(draining, "drain r2"));
         String waits = "replicas left on r2: 1; ledger-" + large + " waits for room: needs ";
         hosts.await(() -> assertThat(draining.err()).contains(waits));
-        awaitOutput("partitions", "wait for a node with more free heap: 1", "and r1 has");
+        awaitOutput(
+                "partitions", "wait for a node with more free heap or disk space: 1", "and r1 has");
 
         succeed("drain r2 --cancel");
         assertThat(drain.join()).isEqualTo(Exit.REJECTED);

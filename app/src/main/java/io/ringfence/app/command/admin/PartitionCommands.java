@@ -65,14 +65,18 @@ public final class PartitionCommands {
     }
 
     /** Why a row's drain or growth cannot start; empty unless it waits for room. */
-    private static String shortage(JsonNode row) {
+    static String shortage(JsonNode row) {
         JsonNode room = row.path("waitsForRoom");
         if (!room.isObject()) return "";
-        return "waits for room: needs %s MB of heap, and %s has %s MB free"
+        long freeBytes = room.path("freeBytes").asLong();
+        // A node whose disk is short reports no free heap.
+        String free =
+                freeBytes > 0 ? freeBytes / MB + " MB free" : "too little free heap or disk space";
+        return "waits for room: needs %s MB of heap, and %s has %s"
                 .formatted(
                         room.path("neededBytes").asLong() / MB + 1,
                         room.path("node").asText(),
-                        room.path("freeBytes").asLong() / MB);
+                        free);
     }
 
     @Command(
@@ -244,9 +248,7 @@ public final class PartitionCommands {
                             .map(row -> row.path("name").asText() + " " + shortage(row))
                             .collect(Collectors.joining("; "));
             if (!waiting.isEmpty()) {
-                return waiting
-                        + ". Add a node, or raise the heaps. A node whose disk is short of room for"
-                        + " its entities reports 0 MB";
+                return waiting + ". Add a node, raise the heaps, or free disk space";
             }
             boolean placed =
                     items(rows)

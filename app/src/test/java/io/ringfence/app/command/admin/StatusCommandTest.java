@@ -51,6 +51,18 @@ class StatusCommandTest {
     }
 
     @Test
+    void aNodeWithoutFreeBytesMayBeShortOfDiskSpace() throws IOException {
+        String row =
+                """
+                {"waitsForRoom": {"node": "r4", "neededBytes": 9500000, "freeBytes": %d}}
+                """;
+        assertThat(PartitionCommands.shortage(Json.read(row.formatted(3_000_000))))
+                .endsWith("needs 10 MB of heap, and r4 has 3 MB free");
+        assertThat(PartitionCommands.shortage(Json.read(row.formatted(0))))
+                .endsWith("r4 has too little free heap or disk space");
+    }
+
+    @Test
     void aNodeOfAnotherGroupIsNamed() throws IOException {
         String cluster = "{\"replicas\": [], \"strangers\": [\"The node r4 is ignored\"]}";
         assertThat(StatusCommand.lines(Json.read(cluster))).endsWith("The node r4 is ignored");

@@ -59,7 +59,9 @@ public record PartitionsJson(String group, PartitionsView view) {
         int waiting = view.waitingForRoom();
         return waiting == 0
                 ? text
-                : text + "; partitions that wait for a node with more free heap: " + waiting;
+                : text
+                        + "; partitions that wait for a node with more free heap or disk space: "
+                        + waiting;
     }
 
     private static JsonObject shortage(Room.Shortage shortage) {
