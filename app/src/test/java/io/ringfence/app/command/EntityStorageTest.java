@@ -131,14 +131,34 @@ class EntityStorageTest {
     }
 
     private void aRestartWritesADeletedDirectoryFromTheCopies() throws Exception {
+        Path older = newest(data, SEGMENT);
+        snapshot();
         host.close();
         byte[] intact = Files.readAllBytes(newest(data, SEGMENT));
-        new EntityDirectory(directory()).delete();
+        anInspectionFindsDamageAndRepairsNothing(older, newest(data, SEGMENT));
 
         host = start("r1", data);
 
         addToAll();
         assertThat(newest(data, SEGMENT)).hasBinaryContent(intact);
+    }
+
+    /** Deletes the directory. Only the snapshot before the newest lists {@code older}. */
+    private void anInspectionFindsDamageAndRepairsNothing(Path older, Path newest)
+            throws IOException {
+        String[] inspect = {"journal", "inspect", "--group=shop-0"};
+        Files.delete(older);
+        assertThat(offline(Exit.OK, inspect)).containsOnlyOnce(older + " is missing");
+
+        ReplicaFiles.damage(newest);
+        assertThat(offline(Exit.REJECTED, inspect))
+                .containsOnlyOnce("DAMAGE")
+                .contains(newest + " is damaged");
+
+        new EntityDirectory(directory()).delete();
+        assertThat(offline(Exit.REJECTED, inspect))
+                .contains(newest + " is missing; the database has a copy");
+        assertThat(directory()).doesNotExist();
     }
 
     /** One article changes, so the next snapshot needs the others from the segment. */

@@ -2,6 +2,8 @@ package io.ringfence.persistence.inspection;
 
 import com.typesafe.config.Config;
 import io.ringfence.persistence.BorrowedPostgres;
+import io.ringfence.persistence.ChunkFailure;
+import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.CorruptRecord;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
@@ -14,7 +16,9 @@ import io.ringfence.persistence.snapshot.ChunkSql;
 import io.ringfence.persistence.snapshot.ChunkSql.Key;
 import io.ringfence.persistence.snapshot.ChunksFinding;
 import io.ringfence.persistence.snapshot.DiskDamage;
+import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaState;
 import java.nio.file.Path;
@@ -215,6 +219,22 @@ public final class JournalInspection implements AutoCloseable {
             scan.addUnreadable(number);
         }
         connection.releaseSavepoint(before);
+    }
+
+    /** The records of a snapshot that {@link #chunks} has found intact. */
+    public SnapshotReader records(String persistenceId, ChunkedSnapshot snapshot) {
+        ChunkSql sql = new ChunkSql(persistenceId, version >= 3);
+        return SnapshotReader.ofChunks(number -> chunk(sql, snapshot, number), snapshot);
+    }
+
+    private Payload chunk(ChunkSql sql, ChunkedSnapshot snapshot, int number) {
+        try {
+            return sql.read(connection, Key.of(snapshot), number)
+                    .map(chunk -> Payload.wrap(chunk.bytes()))
+                    .orElseThrow(() -> new ChunkFailure.Missing(snapshot, number));
+        } catch (SQLException e) {
+            throw failure("read " + snapshot, e);
+        }
     }
 
     /** Ends the transaction, and stops the server if this inspection started it. */

@@ -15,10 +15,12 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Reads the records of a snapshot chunk by chunk. Each chunk is verified before its records are
@@ -32,7 +34,7 @@ import java.util.function.Function;
 public final class SnapshotReader implements Iterator<byte[]> {
     static final int AHEAD_MAX = 3;
 
-    private final ChunkStore store;
+    private final IntFunction<CompletionStage<Payload>> source;
     private final ChunkedSnapshot snapshot;
     private final MessageDigest digest = RecordStream.sha256();
     private final Deque<CompletionStage<Payload>> ahead = new ArrayDeque<>();
@@ -46,15 +48,21 @@ public final class SnapshotReader implements Iterator<byte[]> {
     private int taken;
     private long left;
 
-    private SnapshotReader(ChunkStore store, ChunkedSnapshot snapshot) {
-        this.store = store;
+    private SnapshotReader(IntFunction<CompletionStage<Payload>> source, ChunkedSnapshot snapshot) {
+        this.source = source;
         this.snapshot = snapshot;
         this.left = snapshot.bytes();
     }
 
     /** Reads nothing yet. */
     public static SnapshotReader of(ChunkStore store, ChunkedSnapshot snapshot) {
-        return new SnapshotReader(store, snapshot);
+        return new SnapshotReader(number -> store.read(snapshot, number), snapshot);
+    }
+
+    /** Takes the chunks from a function of their number, because opening a store claims it. */
+    public static SnapshotReader ofChunks(IntFunction<Payload> chunks, ChunkedSnapshot snapshot) {
+        return new SnapshotReader(
+                number -> CompletableFuture.completedFuture(chunks.apply(number)), snapshot);
     }
 
     /**
@@ -62,7 +70,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
      * digest match. Called for a received snapshot before the event that records it. Blocks.
      */
     public static void verify(ChunkStore store, ChunkedSnapshot snapshot) {
-        SnapshotReader reader = new SnapshotReader(store, snapshot);
+        SnapshotReader reader = of(store, snapshot);
         while (reader.taken < snapshot.chunks()) reader.nextChunk();
     }
 
@@ -79,7 +87,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
      */
     public static <T> T readAll(
             ChunkStore store, ChunkedSnapshot snapshot, Function<SnapshotReader, T> decoder) {
-        SnapshotReader reader = new SnapshotReader(store, snapshot);
+        SnapshotReader reader = of(store, snapshot);
         try {
             T value = decoder.apply(reader);
             // The reader checks the digest at the end. Until then its records cannot be trusted.
@@ -204,7 +212,7 @@ public final class SnapshotReader implements Iterator<byte[]> {
 
     private ByteBuffer checkedChunk() {
         while (requested < snapshot.chunks() && ahead.size() < AHEAD_MAX) {
-            ahead.add(store.read(snapshot, requested++));
+            ahead.add(source.apply(requested++));
         }
         ByteBuffer bytes = await(ahead.remove()).buffer();
         digest.update(bytes.duplicate());

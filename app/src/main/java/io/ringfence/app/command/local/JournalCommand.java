@@ -8,6 +8,12 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.LoadedSettings;
 import io.ringfence.app.command.support.Table;
+import io.ringfence.entity.internal.store.EntityDirectory;
+import io.ringfence.entity.internal.store.SegmentInspection;
+import io.ringfence.persistence.ChunkFailure;
+import io.ringfence.persistence.ChunkNames;
+import io.ringfence.persistence.ChunkedSnapshot;
+import io.ringfence.persistence.CorruptRecord;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.inspection.InspectionFailure;
@@ -15,6 +21,7 @@ import io.ringfence.persistence.inspection.JournalFinding;
 import io.ringfence.persistence.inspection.JournalFinding.Row;
 import io.ringfence.persistence.inspection.JournalInspection;
 import io.ringfence.persistence.inspection.StateFinding;
+import io.ringfence.persistence.snapshot.ChunkSql.Key;
 import io.ringfence.persistence.snapshot.ChunksFinding;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Invariants;
@@ -31,9 +38,12 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -86,11 +96,18 @@ public final class JournalCommand {
         @Override
         public Integer call() throws InterruptedException {
             Logging.useStandardError();
-            try (JournalInspection inspection = open()) {
+            Optional<Database> external = external();
+            try (JournalInspection inspection = open(external)) {
                 boolean intact = true;
                 for (String persistenceId : selected(inspection.persistenceIds())) {
                     ReplicaInspection replica = new ReplicaInspection(persistenceId, last);
-                    intact &= replica.inspect(inspection);
+                    Optional<EntityDirectory> entities =
+                            external.isPresent()
+                                    ? Optional.empty()
+                                    : Optional.of(
+                                            EntityDirectory.of(
+                                                    dataDirectory, groupOf(persistenceId)));
+                    intact &= replica.inspect(inspection, entities);
                     if (json) console.out().println(Json.text(replica.json()));
                     else replica.lines().forEach(console.out()::println);
                 }
@@ -120,13 +137,16 @@ public final class JournalCommand {
         }
 
         /** The command line takes precedence over the environment, which may be a node's. */
-        private JournalInspection open() throws InterruptedException {
+        private Optional<Database> external() {
             boolean directory = isTyped("--data-dir");
             if (directory && isTyped("--jdbc-url")) {
                 throw usageError("--data-dir and --jdbc-url exclude each other");
             }
-            Optional<Database> named = directory ? Optional.empty() : validated(database::database);
-            if (named.isPresent()) return JournalInspection.of(named.get());
+            return directory ? Optional.empty() : validated(database::database);
+        }
+
+        private JournalInspection open(Optional<Database> external) throws InterruptedException {
+            if (external.isPresent()) return JournalInspection.of(external.get());
             if (dataDirectory != null) {
                 return JournalInspection.ofDirectory(dataDirectory, settings.all());
             }
@@ -142,6 +162,7 @@ public final class JournalCommand {
         private final List<String> damage = new ArrayList<>();
         private final List<String> snapshots = new ArrayList<>();
         private final List<EntryId> present = new ArrayList<>();
+        private final Set<Key> intact = new HashSet<>();
         private ReplicaState state;
         private long stateNumber;
         private long rows;
@@ -158,11 +179,12 @@ public final class JournalCommand {
         }
 
         /** Reads the journal, and returns false if anything is missing or damaged. */
-        boolean inspect(JournalInspection inspection) {
+        boolean inspect(JournalInspection inspection, Optional<EntityDirectory> entities) {
             inspection.states(persistenceId, this::onState);
             inspection.events(persistenceId, this::onEvent);
             inspection.chunks(persistenceId, this::onChunks);
             checkMissing(state.snapshots());
+            checkSegments(inspection, entities.map(SegmentInspection::new));
             if (copies > 0) {
                 snapshots.add("copies of segments: %d, %,d bytes".formatted(copies, copiedBytes));
             }
@@ -221,6 +243,9 @@ public final class JournalCommand {
         }
 
         private void onChunks(ChunksFinding found) {
+            if (found.verdict() == ChunksFinding.Verdict.WHOLE) {
+                intact.add(new Key(found.entryId(), found.contentKey()));
+            }
             if (found.entryId().equals(EntryId.ZERO)) {
                 onCopy(found);
                 return;
@@ -273,6 +298,42 @@ public final class JournalCommand {
                 boolean newest = isAt(kept.newest(), id.at());
                 if (newest) damage.add("snapshot " + id.at() + " is missing");
             }
+        }
+
+        /** In data format 4 no snapshot is segmented, and each start writes the files anew. */
+        private void checkSegments(
+                JournalInspection inspection, Optional<SegmentInspection> files) {
+            KeptSnapshots kept = state.snapshots();
+            List<ChunkedSnapshot> heads =
+                    Stream.concat(kept.newest().stream(), kept.before().stream())
+                            .filter(Snapshot::segmented)
+                            .map(each -> ChunkNames.of(each.id()))
+                            .filter(head -> intact.contains(Key.of(head)))
+                            .toList();
+            if (files.isEmpty()) {
+                if (!heads.isEmpty()) snapshots.add("the files in entities/ are not checked");
+                return;
+            }
+            for (ChunkedSnapshot head : heads) {
+                try {
+                    files.get()
+                            .check(inspection.records(persistenceId, head))
+                            .forEach(flaw -> onFlaw(head.entryId(), flaw));
+                } catch (ChunkFailure | CorruptRecord | IllegalArgumentException e) {
+                    damage.add("snapshot " + head.entryId() + " cannot be read: " + e.getMessage());
+                }
+            }
+        }
+
+        /**
+         * A missing file that only the snapshot before lists is not damage: a replica that lost its
+         * directory restores only the files of the newest.
+         */
+        private void onFlaw(EntryId at, SegmentInspection.Flaw flaw) {
+            String line = "snapshot " + at + describeUse(at) + ": " + flaw.problem();
+            if (intact.contains(Key.of(flaw.copy()))) line += "; the database has a copy";
+            if (flaw.missing() && !isAt(state.snapshots().newest(), at)) snapshots.add(line);
+            else damage.add(line);
         }
 
         /** The content of {@link #lines} as JSON. */
