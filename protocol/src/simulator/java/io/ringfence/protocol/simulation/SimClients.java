@@ -3,6 +3,10 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.message.Local;
+import io.ringfence.protocol.message.MachineMessage;
+import io.ringfence.protocol.message.MembershipMessage;
+import io.ringfence.protocol.message.Message;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +119,25 @@ final class SimClients {
             ledger.timestamps().onRead(n, r.request());
             ledger.onRead(r.request(), n.applied);
             respond(r.request(), new Result(n.applied, Optional.empty(), Optional.empty()));
+        }
+    }
+
+    /**
+     * The leader's step has failed, so its state knows nothing of this message. The real actor
+     * registers each request before the step, and completes it when it stops.
+     */
+    void onDiscarded(Message message, String why) {
+        String unknown = "unknown: " + why;
+        if (message instanceof Local.Propose m) outcome(m.request(), unknown);
+        else if (message instanceof MachineMessage.Acknowledge m) outcome(m.request(), unknown);
+        else if (message instanceof Local.OpenSession m) outcome(m.request(), unknown);
+        else if (message instanceof Local.CloseSession m) outcome(m.request(), unknown);
+        else if (message instanceof Local.MarkSnapshot m) outcome(m.request(), unknown);
+        else if (message instanceof Local.Activate m) outcome(m.request(), unknown);
+        else if (message instanceof Local.Read m) outcome(m.request(), "rejected: " + why);
+        else if (message instanceof Local.LeaseRead m) outcome(m.request(), "rejected: " + why);
+        else if (message instanceof MembershipMessage.ChangeMembers m) {
+            outcome(m.request(), unknown);
         }
     }
 

@@ -8,7 +8,6 @@ import io.ringfence.protocol.leader.LeaderLines;
 import io.ringfence.protocol.leader.LeaderRules;
 import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.message.Local;
-import io.ringfence.protocol.message.MachineMessage;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import java.util.ArrayList;
@@ -148,12 +147,7 @@ final class SimLeaders {
     /** The exception has discarded the whole step, and the leader's actor restarts. */
     private void onFailedRead(SimNode n, List<Message> messages) {
         trace.line("! the leader at " + n + " cannot read its state");
-        for (Message m : messages) {
-            if (m instanceof Local.Propose p) ledger.onOutcome(p.request(), "unknown: no state");
-            if (m instanceof MachineMessage.Acknowledge a) {
-                ledger.onOutcome(a.request(), "unknown: no state");
-            }
-        }
+        messages.forEach(m -> clients.onDiscarded(m, "a read failed"));
         end(n, "a read failed");
         placement.onRestart(n);
     }
