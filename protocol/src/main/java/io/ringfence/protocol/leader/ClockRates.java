@@ -46,10 +46,13 @@ public record ClockRates(SortedMap<ReplicaId, Rate> others, long ownGainMillis) 
         }
     }
 
-    /** A replica that runs an earlier build counts as agreeing with the leader's clock. */
-    long gainMillis(ReplicaId replica) {
-        Rate rate = others.get(replica);
-        return rate == null ? ownGainMillis : rate.gainMillis();
+    /**
+     * Zero until a round trip of the replica's current stream is measured, and so always for an
+     * earlier build. Such a replica confirms nothing that the leader's clock has gained before.
+     */
+    long gainMillis(Progress p) {
+        Rate rate = others.get(p.replica());
+        return rate == null || !rate.stream().equals(p.stream()) ? 0 : rate.gainMillis();
     }
 
     ClockRates with(ReplicaId replica, Rate rate) {

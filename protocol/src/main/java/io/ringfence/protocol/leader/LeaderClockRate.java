@@ -50,7 +50,7 @@ final class LeaderClockRate {
         Replication r = step.replication();
         long max = step.settings().checkQuorumMillis() / GAIN_DIVISOR;
         SortedMap<ReplicaId, Long> gains = LeaderClock.wallMillis(step.state());
-        gains.replaceAll((responding, wall) -> within(max, r.rates().gainMillis(responding)));
+        gains.replaceAll((responding, wall) -> within(max, gainMillis(step, responding)));
         Quorum quorum = rules.quorum(r.membership().members());
         long agreed = rules.agreedGain(quorum, gains, step.localReplica()).orElse(0L);
         ClockRates rest = r.rates().withGains(gain -> within(max, within(max, gain) - agreed));
@@ -59,6 +59,13 @@ final class LeaderClockRate {
             rest = rest.withGains(gain -> Math.min(gain, 0));
         }
         step.become(r.with(rest).with(r.clock().adjusted(agreed, step.now())));
+    }
+
+    private static long gainMillis(LeaderStep step, ReplicaId replica) {
+        Replication r = step.replication();
+        if (replica.equals(step.localReplica())) return r.rates().ownGainMillis();
+        Progress p = r.progress().get(replica);
+        return p == null ? 0 : r.rates().gainMillis(p);
     }
 
     /** Call each second. Clocks that are wrong at different times must not form a majority. */

@@ -86,6 +86,10 @@ class LeaderClockRateTest {
                         clocks.wallMillis - delayMillis,
                         OptionalLong.empty(),
                         clocks.nowMillis - delayMillis);
+        acknowledge(from, reading, leader.state().clock().nowMillis() - delayMillis);
+    }
+
+    private void acknowledge(ReplicaId from, ClockReading reading, long sentMillis) {
         long before = time();
         leader.on(
                 new Response.Appended(
@@ -96,7 +100,7 @@ class LeaderClockRateTest {
                         Index.of(leader.lastIndex()),
                         Round.ZERO,
                         Report.NONE,
-                        leader.state().clock().nowMillis() - delayMillis,
+                        sentMillis,
                         Optional.of(reading),
                         HeapReading.ROOM));
         assertThat(time()).as("the replicated time never goes back").isGreaterThanOrEqualTo(before);
@@ -130,6 +134,22 @@ class LeaderClockRateTest {
             pass(1_000);
             assertThat(steadyAheadMillis()).isCloseTo(0, within(125L));
         }
+    }
+
+    /** The acknowledgement of a snapshot has no round trip, so it measures no rate. */
+    @Test
+    void aVoterThatReturnsRepaysNothingThatAFastLeaderHasGained() {
+        up.remove(R3);
+        leaderPercent = SLEW_PERCENT;
+        leader.wallJumps(-4_000);
+        pass(5_000);
+        long before = steadyAheadMillis();
+
+        leader.opened(asVoter(R3), "0/0", new Program(false, 1, SteadyTime.FORMAT));
+        acknowledge(R3, new ClockReading(realMillis, OptionalLong.empty(), r3.nowMillis), 0);
+        pass(HEARTBEAT_MILLIS);
+
+        assertThat(steadyAheadMillis()).isCloseTo(before, within(10L));
     }
 
     @Test
