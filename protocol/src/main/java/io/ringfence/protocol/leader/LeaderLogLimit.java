@@ -1,12 +1,14 @@
 package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogLimit;
+import io.ringfence.protocol.replica.SafetyRules;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -127,6 +129,11 @@ final class LeaderLogLimit {
         return p.room().limit().failing() && lacksRoom(step.replication().log(), p, false, 0);
     }
 
+    /** Whether the replica's log is full, and no snapshot of its own will compact it. */
+    static boolean staysFull(Log log, Progress p) {
+        return isStuck(p) && lacksRoom(log, p, false, 0);
+    }
+
     private static boolean isStuck(Progress p) {
         return p.room().limit().failing() || p.halted().isPresent();
     }
@@ -194,17 +201,48 @@ final class LeaderLogLimit {
                 && step.now() - p.sentAtMillis() >= step.settings().heartbeatMillis() / POLLS;
     }
 
-    /** Why another node should lead: only this one's snapshots fail, and that stops the writes. */
-    static Optional<String> reasonToHandOver(LeaderStep step) {
+    /**
+     * Why another node should lead: a log that stays full stops this leader's writes, and another
+     * voter may have a quorum with room. Unresponsive voters count for that quorum, because the
+     * other voter may reach them.
+     */
+    static Optional<String> reasonToHandOver(LeaderStep step, SafetyRules rules) {
         Replication r = step.replication();
-        if (!isFullAndFailing(step, local(step)) || r.hasUncommitted()) return Optional.empty();
+        boolean serves = step.state().phase() == LeaderPhase.SERVING;
+        if (serves && r.hasUncommitted()) return Optional.empty();
+        boolean here = isFullAndFailing(step, local(step));
+        Progress full = here ? local(step) : fullInEveryQuorum(step);
+        if (full == null) return Optional.empty();
         Set<ReplicaId> able = new TreeSet<>();
+        boolean hasSuccessor = false;
         for (Progress p : r.progress().values()) {
-            boolean upToDate = p.open() && !p.match().isBefore(r.commitIndex());
-            if (upToDate && isResponsiveVoter(step, p) && !isStuck(p)) able.add(p.replica());
+            boolean upToDate = p.open() && !p.match().isBefore(r.commitIndex().max(r.fence()));
+            if (upToDate && isResponsiveVoter(step, p) && !isStuck(p)) {
+                able.add(p.replica());
+                hasSuccessor |= !p.replica().equals(step.localReplica());
+            } else if (rules.othersMayReach(!LeaderQuorum.isResponsive(step, p))) {
+                // Healthy leaders would otherwise take turns for as long as that node is down.
+                if (here || !step.isGone(p.replica())) able.add(p.replica());
+            }
         }
-        if (!step.members().quorum().isMetBy(able)) return Optional.empty();
+        if (!hasSuccessor || !step.members().quorum().isMetBy(able)) return Optional.empty();
         return Optional.of(
-                "the snapshots of " + step.localReplica() + " fail, and its log is full");
+                here
+                        ? "the snapshots of " + full.replica() + " fail, and its log is full"
+                        : "the log of "
+                                + full.replica()
+                                + " stays full, and no quorum without it responds");
+    }
+
+    /** A voter whose log stays full, if no quorum responds without such voters; otherwise null. */
+    private static Progress fullInEveryQuorum(LeaderStep step) {
+        Progress full = null;
+        Set<ReplicaId> others = new TreeSet<>();
+        for (Progress p : step.replication().progress().values()) {
+            if (!isResponsiveVoter(step, p)) continue;
+            if (staysFull(step.replication().log(), p)) full = p;
+            else others.add(p.replica());
+        }
+        return full == null || step.members().quorum().isMetBy(others) ? null : full;
     }
 }

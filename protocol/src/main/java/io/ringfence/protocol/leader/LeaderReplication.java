@@ -355,7 +355,7 @@ final class LeaderReplication {
             LocalReplicaFailure.stepDownStalled(step, stalled.get());
             return;
         }
-        Optional<String> stuck = LeaderLogLimit.reasonToHandOver(step);
+        Optional<String> stuck = LeaderLogLimit.reasonToHandOver(step, rules);
         if (stuck.isPresent()) {
             step.handOver(stuck.get());
             return;

@@ -14,15 +14,20 @@ public final class Successors {
 
     private Successors() {}
 
-    /** The most up-to-date other replica in {@code among} that could lead now, if any. */
+    /**
+     * The most up-to-date other replica in {@code among} that could lead now, if any. One whose log
+     * stays full comes last, because it would accept no command.
+     */
     public static Optional<ReplicaId> best(LeaderState state, Set<ReplicaId> among) {
         if (!state.phase().replicates()) return Optional.empty();
         ReplicaId here = state.seat().localReplica();
-        return state.replication().orElseThrow().progress().values().stream()
+        Replication r = state.replication().orElseThrow();
+        return r.progress().values().stream()
                 .filter(p -> among.contains(p.replica()) && !p.replica().equals(here))
                 .filter(p -> obstacle(state, p.replica()).isEmpty())
                 .max(
-                        Comparator.comparing(Progress::match)
+                        Comparator.comparing((Progress p) -> !LeaderLogLimit.staysFull(r.log(), p))
+                                .thenComparing(Progress::match)
                                 .thenComparing(Progress::replica, Comparator.reverseOrder()))
                 .map(Progress::replica);
     }

@@ -514,6 +514,11 @@ public class SafetyRules extends SnapshotSafetyRules {
         return full;
     }
 
+    /** A voter that does not respond to the leader may still respond to the leader's successor. */
+    public boolean othersMayReach(boolean unresponsive) {
+        return unresponsive;
+    }
+
     /** A leader leaves the room that a replica saves for the rest of its snapshot. */
     public LogRoom heedsPace(LogRoom reported) {
         return reported;

@@ -1,14 +1,18 @@
 package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.format.Feature;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /**
  * Each node has a limit for its log, of a few dozen entries. In the healed group, clients then
  * write as fast as they can while snapshots fail or are slow, or while one is transferred slowly.
+ * Snapshots also fail in the only quorum that a leader reaches.
  */
 final class SimLogLimits implements SimFeature {
+    static final String HALF_CONNECTED = "half-connected leader";
+
     private static final int BYTES_MIN = 2_000;
     private static final int BYTES_MAX = 4_000;
 
@@ -31,6 +35,7 @@ final class SimLogLimits implements SimFeature {
     private final SplittableRandom chance;
     private final boolean active;
     private final boolean slow;
+    private final boolean halfConnected;
     private boolean flooding;
 
     SimLogLimits(Simulation run) {
@@ -38,6 +43,7 @@ final class SimLogLimits implements SimFeature {
         this.chance = run.draws().of("log limits");
         this.active = run.draws().has("log limits", 50) && run.settings().takesSnapshots();
         this.slow = run.draws().has("slow snapshots", 30);
+        this.halfConnected = run.draws().has(HALF_CONNECTED, 40);
     }
 
     @Override
@@ -80,7 +86,37 @@ final class SimLogLimits implements SimFeature {
         flooding = false;
         heal(run.nodes());
         run.converge("a group whose logs were full resumes writes");
+        if (halfConnected && run.voters().size() >= 3) failSnapshotsInTheLeadersQuorum();
         if (slow) takeSnapshotsSlowly();
+    }
+
+    /** The leader reaches a bare quorum, of which one follower is in the healthy majority. */
+    private void failSnapshotsInTheLeadersQuorum() {
+        SimNode leader = run.leader().orElseThrow();
+        List<SimNode> voters = run.voters();
+        List<SimNode> unreached = new ArrayList<>(voters);
+        if (!unreached.remove(leader)) return;
+        List<SimNode> minority = new ArrayList<>(List.of(leader));
+        while (minority.size() < (voters.size() - 1) / 2) minority.add(take(unreached));
+        for (int i = minority.size(); i <= voters.size() / 2; i++) take(unreached);
+        for (SimNode n : unreached) {
+            run.cut(leader, n);
+            run.cut(n, leader);
+        }
+        SimNode failing = any(minority);
+        for (SimNode n : minority) {
+            if (n == failing || chance.nextBoolean()) run.failSnapshots(n, true);
+        }
+        flooding = true;
+        requireEntries("a half-connected leader without room hands over");
+        flooding = false;
+        run.heal(run.nodes());
+        run.converge("a group whose leader was half-connected catches up");
+        run.count("half-connected leaders without room");
+    }
+
+    private SimNode take(List<SimNode> nodes) {
+        return nodes.remove(chance.nextInt(nodes.size()));
     }
 
     private void takeSnapshotsSlowly() {

@@ -24,6 +24,7 @@ import io.ringfence.protocol.replica.SafetyRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -214,6 +215,45 @@ class LeaderLogLimitTest {
                 .singleElement()
                 .asString()
                 .contains("the snapshots of r1 fail");
+    }
+
+    /** r3 does not respond. Only r2 could reach it, and lead a quorum with room. */
+    @ParameterizedTest
+    @CsvSource({"true, false, 1", "true, true, 0", "false, true, 0", "false, false, 0"})
+    void aLeaderWithoutRoomHandsOverToOneVoterOnceTheOtherIsUnresponsive(
+            boolean leaderFails, boolean followerFails, int handOvers) {
+        limit(R1, LIMIT, leaderFails);
+        limit(R2, LIMIT, followerFails);
+        fill(LARGE);
+        leader.after(LeaderFixture.SETTINGS.checkQuorumMillis() - 1);
+        assertThat(leader.actions(LeaderAction.HandOver.class)).isEmpty();
+        respond();
+        assertThat(leader.after(1).actions(LeaderAction.HandOver.class)).hasSize(handOvers);
+    }
+
+    /** The local replica is at twice its limit, and declines the no-op entry. */
+    @Test
+    void aLeaderWithoutRoomNeedNotServeInOrderToHandOver() {
+        leader = LeaderFixture.fencing("1/1", SETTINGS);
+        leader.opened(asVoter(R1), "1/1").opened(asVoter(R2), "1/1");
+        LogRoom room = new LogRoom(0, new LogLimit(1, true));
+        Report full = new Report(List.of(), Optional.empty(), false, Optional.empty(), false, room);
+        leader.after(LeaderFixture.SETTINGS.checkQuorumMillis() - 1);
+        leader.reported(R1, 1, full).acknowledged(R2, 1);
+        assertThat(leader.after(1).actions(LeaderAction.HandOver.class)).isEmpty();
+        leader.acknowledged(R2, leader.lastIndex());
+        assertThat(leader.after(1).actions(LeaderAction.HandOver.class)).hasSize(1);
+    }
+
+    /** Two such voters would otherwise pass the leadership back and forth. */
+    @Test
+    void aVoterWhoseLogStaysFullIsTheLastChoiceAsSuccessor() {
+        limit(R1, LIMIT, true);
+        limit(R2, LIMIT, true);
+        limit(R3, LIMIT, false);
+        fill(LARGE);
+        assertThat(Successors.best(leader.state(), Set.of(R2, R3))).contains(R3);
+        assertThat(Successors.best(leader.state(), Set.of(R2))).contains(R2);
     }
 
     @Test

@@ -27,6 +27,14 @@ final class LogMutants {
                 }
             };
 
+    static final SafetyRules UNRESPONSIVE_IS_DOWN =
+            new SafetyRules() {
+                @Override
+                public boolean othersMayReach(boolean unresponsive) {
+                    return false;
+                }
+            };
+
     static final SafetyRules TRANSFER_NOT_AWAITED =
             new SafetyRules() {
                 @Override

@@ -474,6 +474,8 @@ public enum Mutant {
     LOG_UNLIMITED(LogMutants.LOG_UNLIMITED),
     /** A replica takes all entries that a leader sends. */
     REPLICA_UNCAPPED(LogMutants.REPLICA_UNCAPPED),
+    /** A leader without room hands over only if it reaches a quorum with room itself. */
+    UNRESPONSIVE_IS_DOWN(LogMutants.UNRESPONSIVE_IS_DOWN),
     /** A leader fills the log at once, however long a snapshot takes. */
     PACE_IGNORED(LogMutants.PACE_IGNORED),
     /** Writes keep their pace, although they replace segments as fast as those are fetched. */

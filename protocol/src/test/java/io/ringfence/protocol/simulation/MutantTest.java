@@ -115,6 +115,7 @@ class MutantTest {
             draws.with("one voter", false);
         }
         draws.with("slow snapshots", mutant == Mutant.PACE_IGNORED).with("files", false);
+        draws.with(SimLogLimits.HALF_CONNECTED, mutant == Mutant.UNRESPONSIVE_IS_DOWN);
         draws.with(SimPurges.FEATURE, mutant == Mutant.PURGED_ENTRIES_KEPT);
         if (OF_SEGMENTS.contains(mutant)) {
             draws.with(SimPurges.FEATURE, true).with("data format of steps", true);

@@ -94,6 +94,7 @@ class SimulationTest {
                     Map.entry("writes paced", 3),
                     Map.entry("reads failed", 10),
                     Map.entry("snapshots of one voter failed", 3),
+                    Map.entry("half-connected leaders without room", 3),
                     Map.entry("slow transfers completed", 3),
                     Map.entry("chunks of segments reused", 100),
                     Map.entry("snapshots refused", 2),
