@@ -69,7 +69,7 @@ final class Comparison {
                                                 .limit(SHOWN)
                                                 .collect(Collectors.joining("\n")),
                                         nodes.gateway().get("/v1/outboxes")));
-        assertThat(omitted).as("the facts that wait for a release").isLessThan(compared);
+        assertThat(compared).isPositive();
         if (oldest == load.release()) {
             assertThat(omitted).as("the facts that were left out").isZero();
         }

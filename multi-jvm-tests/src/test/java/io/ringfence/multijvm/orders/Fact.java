@@ -26,12 +26,14 @@ record Fact(String place, String entity) {
         for (Map.Entry<String, JsonNode> field : state.properties()) {
             JsonNode value = field.getValue();
             if (field.getKey().equals("price")) {
-                long cents = value.get("euros").asLong() * 100 + value.get("cents").asLong();
+                long cents = value.path("euros").asLong() * 100 + value.path("cents").asLong();
                 fields.put("cents", String.valueOf(cents));
             } else if (!value.isNull()) {
                 fields.put(field.getKey(), text(value));
             }
         }
+        // After a rollback, a later state appears as stored, which is without its zeros.
+        fields.values().removeIf("0"::equals);
         return fields.toString();
     }
 

@@ -95,6 +95,10 @@ final class OrdersCluster extends EntityOperator implements AutoCloseable {
         return releases.get(node);
     }
 
+    Change changeOf(int release) {
+        return changes.get(release - 1);
+    }
+
     boolean has(int release, Change change) {
         return changes.subList(0, release).contains(change);
     }

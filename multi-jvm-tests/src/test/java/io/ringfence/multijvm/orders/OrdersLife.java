@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Takes the service through its steps, as the manual tells an operator to, while clients write. */
 final class OrdersLife {
@@ -25,6 +26,10 @@ final class OrdersLife {
     private static final String PERSON = "c0";
 
     private static final int IMPORTED = 3_000;
+
+    /** No fault excuses these lines of a log. */
+    private static final Pattern BUG =
+            Pattern.compile("quarantin| differ|^java\\.(lang|util)\\.(?!Interrupted)\\w+Exception");
 
     private record Backup(Path directory, int partitions, OrdersModel model) {}
 
@@ -97,8 +102,7 @@ final class OrdersLife {
                     compare();
                 });
         for (Node node : cluster.nodes()) {
-            assertThat(node.process().output())
-                    .noneMatch(line -> line.contains("quarantin") || line.contains(" differ"));
+            assertThat(node.process().output().stream().filter(BUG.asPredicate())).isEmpty();
         }
         return comparison.toString();
     }
@@ -140,7 +144,9 @@ final class OrdersLife {
         String node = NODES.get(random.nextInt(NODES.size()));
         load.use(active + 1);
         // After a rollback, the canary writes names that the other nodes do not know.
-        if (Collections.min(releases()) < active) load.held(load::beginRollback);
+        if (Collections.min(releases()) < active) {
+            load.held(() -> load.beginRollback(nodes.changeOf(active)));
+        }
         nodes.deploy(node, active + 1);
         nodes.post("/v1/leader/transfer", "{\"to\":\"" + node + "\"}");
         return node + " runs release " + (active + 1);
@@ -154,7 +160,7 @@ final class OrdersLife {
         load.held(
                 () -> {
                     compare();
-                    load.beginRollback();
+                    load.beginRollback(nodes.changeOf(active));
                 });
         deployInTurn(active - 1);
         load.held(load::completeRollback);

@@ -52,7 +52,12 @@ final class OrdersLoad implements AutoCloseable {
     /** After a rollback, the entities of customers below this number may have later names. */
     private volatile long earlierThan;
 
-    /** Those of these customers who got a command. Their messages and timers may wait. */
+    /** Then each of them has later names; otherwise only those who have used one. */
+    private volatile boolean migrationUndone;
+
+    private final Set<String> usedLaterNames = ConcurrentHashMap.newKeySet();
+
+    /** Those with later names who got a command since. Their messages and timers may wait. */
     private final Set<String> waiting = ConcurrentHashMap.newKeySet();
 
     OrdersLoad(TestCluster cluster, OrdersCluster nodes) {
@@ -78,7 +83,8 @@ final class OrdersLoad implements AutoCloseable {
         return release;
     }
 
-    void beginRollback() {
+    void beginRollback(Change undone) {
+        migrationUndone = undone == Change.MIGRATION;
         earlierThan = Long.MAX_VALUE;
     }
 
@@ -122,10 +128,13 @@ final class OrdersLoad implements AutoCloseable {
             long number = customers.get(random.nextInt(8) == 0 ? random.nextInt(last + 1) : last);
             String customer = "c" + number;
             if (model.isUnknown(customer)) return;
-            if (number < earlierThan) waiting.add(customer);
             Command command = draw(customer);
+            if (command.hasLaterName()) usedLaterNames.add(customer);
+            if (number < earlierThan && (migrationUndone || usedLaterNames.contains(customer))) {
+                waiting.add(customer);
+            }
             if (send(NODES.get(random.nextInt(NODES.size())), command)) return;
-            if (command.hasLaterName() || number < earlierThan) {
+            if (command.hasLaterName() || waiting.contains(customer)) {
                 rejections.merge(AWAITS_UPGRADE, 1L, Long::sum);
             } else {
                 throw new AssertionError("nothing is new in it, but it waits: " + command);
