@@ -199,20 +199,26 @@ final class OrdersLife {
         return node;
     }
 
+    /**
+     * The room that the node keeps for its WAL varies. With more than that it makes its groups
+     * full; with less, they continue without it.
+     */
     private String fillDisk() {
         String node = leader();
-        boolean completely = random.nextBoolean();
-        nodes.disk(node).leave(completely ? 0 : 24);
-        if (completely) {
-            cluster.await(
-                    node + " cannot write",
-                    () -> cluster.node(node).hasLogged("No space left on device"));
-        } else {
-            load.awaitRejection(OrdersLoad.FULL);
-        }
+        int mebibytes = random.nextBoolean() ? 0 : 44;
+        long rejected = load.rejectedAsFull();
+        nodes.disk(node).leave(mebibytes);
+        cluster.await(
+                "writes are rejected, or " + node + " cannot write",
+                () ->
+                        load.rejectedAsFull() > rejected
+                                || cluster.node(node).hasLogged("the disk has no room for it")
+                                || cluster.node(node).hasLogged("No space left on device"));
+        if (mebibytes == 0) load.awaitMore();
         nodes.disk(node).free();
         nodes.awaitServing();
-        return node + (completely ? " completely" : " nearly");
+        return "%s had %d MiB, and %d writes were rejected"
+                .formatted(node, mebibytes, load.rejectedAsFull() - rejected);
     }
 
     private String outage() {

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
  * also to one that is about to be killed. A customer has one client.
  */
 final class OrdersLoad implements AutoCloseable {
-    static final int FULL = 507;
+    private static final int FULL = 507;
 
     private static final int AWAITS_UPGRADE = 501;
     private static final int FAILED = 409;
@@ -195,9 +195,8 @@ final class OrdersLoad implements AutoCloseable {
         workers.awaitMore(cluster, MORE, TestCluster.FORMING, acknowledged::get);
     }
 
-    void awaitRejection(int status) {
-        workers.awaitMore(
-                cluster, 1, TestCluster.FORMING, () -> rejections.getOrDefault(status, 0L));
+    long rejectedAsFull() {
+        return rejections.getOrDefault(FULL, 0L);
     }
 
     /** Runs the work while no client has a command in flight. */
