@@ -44,8 +44,9 @@ public final class Customer
 
     @Override
     public Decision<Event, Void> decide(State state, Context context, Command command) {
-        if (command instanceof Register c)
+        if (command instanceof Register c) {
             return Decision.persist(new Registered(c.person()), null);
+        }
         if (command instanceof Refund c) return Decision.persist(new Booked(-c.cents()), null);
         Charge c = (Charge) command;
         return send(new Order.Confirm(c.order())).persist(new Booked(c.cents()), null);

@@ -67,8 +67,9 @@ final class OrdersDatabase implements AutoCloseable {
     Map<Fact, String> facts(List<String> kinds) {
         Map<Fact, String> facts = new HashMap<>();
         for (String kind : kinds) {
-            if (exists(kind + "s"))
+            if (exists(kind + "s")) {
                 read("SELECT key, state FROM " + kind + "s", "row", kind, facts);
+            }
         }
         if (exists("orders_history")) read(HISTORY, "history", "order", facts);
         read(PAYMENTS, "payments", "order", facts);
