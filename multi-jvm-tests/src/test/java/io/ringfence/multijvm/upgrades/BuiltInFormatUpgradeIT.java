@@ -47,6 +47,8 @@ class BuiltInFormatUpgradeIT {
             for (String leader : List.of("r3", "r2")) leadAndWrite(leader, 0);
 
             upgrade("r2");
+            // The leader learns r2's data format only when it has opened a new stream.
+            cluster.await("the data format is active", () -> formatAt("r1") == NEWEST);
             leadAndWrite("r1", NEWEST);
 
             downgrade("r3", earlier);
@@ -95,11 +97,10 @@ class BuiltInFormatUpgradeIT {
         client.put(key, key).done();
         client.snapshot().done();
         for (String each : keys) assertThat(client.get(each).done().text()).isEqualTo(each);
-        assertThat(
-                        client.raw("GET", "/v1/status", new byte[0])
-                                .done()
-                                .at("/rules/format")
-                                .asInt(-1))
-                .isEqualTo(format);
+        assertThat(formatAt(replica)).isEqualTo(format);
+    }
+
+    private int formatAt(String replica) {
+        return cluster.node(replica).get("/v1/status").at("/rules/format").asInt(-1);
     }
 }
