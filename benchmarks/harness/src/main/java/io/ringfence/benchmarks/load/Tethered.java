@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -14,8 +15,13 @@ import java.util.concurrent.Semaphore;
  * from the parent process, so killing the parent leaves no orphans.
  */
 public final class Tethered {
-    /** The heap and the compiler options of {@code ./ringfence node}. */
-    public static final List<String> NODE_OPTIONS =
+    /** Replaces the options of {@code ./ringfence node}, for servers and clients. */
+    private static final Optional<List<String>> CHOSEN_OPTIONS =
+            Optional.ofNullable(System.getenv("BENCHMARK_OPTS"))
+                    .filter(options -> !options.isBlank())
+                    .map(options -> List.of(options.strip().split("\\s+")));
+
+    private static final List<String> NODE_OPTIONS =
             List.of(
                     "-Xmx4g",
                     "-XX:Tier4InvocationThreshold=1500",
@@ -45,6 +51,11 @@ public final class Tethered {
         return javaWithOnly(all, main, arguments);
     }
 
+    /** Like {@link #java}, with the heap and the compiler options of {@code ./ringfence node}. */
+    public static List<String> node(Class<?> main, String... arguments) {
+        return java(CHOSEN_OPTIONS.isPresent() ? List.of() : NODE_OPTIONS, main, arguments);
+    }
+
     /** Like {@link #java}, without the {@link #memoryOptions}. */
     public static List<String> javaWithOnly(
             List<String> options, Class<?> main, String... arguments) {
@@ -72,6 +83,7 @@ public final class Tethered {
 
     /** The collector and the initial heap that {@code ./ringfence node} chooses on this machine. */
     public static List<String> memoryOptions() {
+        if (CHOSEN_OPTIONS.isPresent()) return CHOSEN_OPTIONS.get();
         if (Runtime.getRuntime().availableProcessors() > 2) return List.of("-Xmx1g");
         return List.of(
                 "-Xmx1g",

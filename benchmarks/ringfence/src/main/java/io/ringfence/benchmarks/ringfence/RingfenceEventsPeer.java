@@ -23,8 +23,7 @@ public class RingfenceEventsPeer implements Peer {
 
     @Override
     public List<String> server(int index, Site site) {
-        return Tethered.java(
-                Tethered.NODE_OPTIONS,
+        return Tethered.node(
                 application(),
                 "r" + index,
                 site.directory(index).resolve("data").toString(),

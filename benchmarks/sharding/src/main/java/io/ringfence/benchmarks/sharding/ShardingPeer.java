@@ -53,7 +53,7 @@ public class ShardingPeer implements Peer {
     }
 
     List<String> command(String... arguments) {
-        return Tethered.java(Tethered.NODE_OPTIONS, ShardingNode.class, arguments);
+        return Tethered.node(ShardingNode.class, arguments);
     }
 
     final Database database() {
