@@ -2,14 +2,17 @@ package io.ringfence.persistence;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.persistence.jdbc.JdbcUrl;
+import io.ringfence.persistence.jdbc.JvmTimeZone;
 import io.ringfence.persistence.jdbc.SessionSettings;
+
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -44,11 +47,15 @@ public record Database(String jdbcUrl, String user, String password, Optional<Pa
     /** Opens an unpooled connection with that connect, login and socket timeout. */
     public Connection connect(Duration limit) throws SQLException {
         String seconds = Long.toString(Math.max(1, limit.toSeconds()));
-        Properties properties = login("ringfence");
-        properties.setProperty("connectTimeout", seconds);
-        properties.setProperty("loginTimeout", seconds);
-        properties.setProperty("socketTimeout", seconds);
-        return connect(properties, SessionSettings.of(ConfigFactory.empty()));
+        Map<String, String> timeouts =
+                Map.of(
+                        "connectTimeout",
+                        seconds,
+                        "loginTimeout",
+                        seconds,
+                        "socketTimeout",
+                        seconds);
+        return connect(ConfigFactory.parseMap(timeouts), "ringfence");
     }
 
     /**
@@ -71,7 +78,7 @@ public record Database(String jdbcUrl, String user, String password, Optional<Pa
     }
 
     private Connection connect(Properties properties, SessionSettings session) throws SQLException {
-        Connection connection = DriverManager.getConnection(jdbcUrl, properties);
+        Connection connection = JvmTimeZone.connect(jdbcUrl, properties);
         try (Statement statement = connection.createStatement()) {
             statement.execute(session.statement());
             return connection;

@@ -2,20 +2,24 @@ package io.ringfence.persistence;
 
 import static io.ringfence.persistence.NoteSystem.GROUP;
 import static io.ringfence.persistence.NoteSystem.R1;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.persistence.jdbc.SessionSettings;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class SessionSettingsTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
@@ -52,8 +56,8 @@ class SessionSettingsTest {
                         SessionSettings.of(properties(options))
                                 .properties()
                                 .withFallback(ConfigFactory.parseString("options = default"))
-                                .entrySet())
-                .isEmpty();
+                                .hasPath("options"))
+                .isFalse();
         assertThat(answer(SERVER.main(), options, "SHOW " + name)).isEqualTo(value);
     }
 

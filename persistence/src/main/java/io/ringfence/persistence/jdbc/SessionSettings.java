@@ -1,9 +1,12 @@
 package io.ringfence.persistence.jdbc;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,6 +21,9 @@ import java.util.regex.Pattern;
  */
 public record SessionSettings(Config properties, String statement) {
     private static final String OPTIONS = "options";
+
+    private static final Config SOCKETS =
+            ConfigFactory.parseMap(Map.of("socketFactory", UtcSockets.class.getName()));
 
     /** {@code -c name=value} or {@code --name=value}. A backslash escapes the next character. */
     private static final Pattern OPTION =
@@ -51,7 +57,7 @@ public record SessionSettings(Config properties, String statement) {
         // A missing key would come back from reference.conf; a null hides it.
         Config without = properties.withValue(OPTIONS, ConfigValueFactory.fromAnyRef(null));
         Config rest = end == options.length() ? without : properties;
-        return new SessionSettings(rest, String.join("; ", statements));
+        return new SessionSettings(rest.withFallback(SOCKETS), String.join("; ", statements));
     }
 
     private static String literal(String text) {
