@@ -1,5 +1,10 @@
 package io.ringfence.persistence;
 
+import io.ringfence.persistence.jdbc.ForeignTables;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates, upgrades and validates the journal's tables. */
 public final class Schema {
@@ -95,8 +98,8 @@ public final class Schema {
      * server at once wait for each other. Called after {@link DatabaseReadiness#await} and before
      * the actor system opens its journal, on a thread that may block.
      *
-     * @throws StartupException when the tables are of a newer version, lack a column, or cannot be
-     *     created
+     * @throws StartupException when the tables are another application's, are of a newer version,
+     *     lack a column, or cannot be created
      */
     public static void prepare(Database database) {
         try (Connection connection = database.connect(QUERY_TIMEOUT)) {
@@ -128,6 +131,7 @@ public final class Schema {
                                 + VERSION
                                 + ": start the release of Ringfence that created them");
             }
+            if (version == 0) ForeignTables.requireNone(statement, database.toString());
             for (int step = version + 1; step <= VERSION; step++) {
                 for (String command : script(step)) statement.execute(command);
             }
@@ -139,8 +143,8 @@ public final class Schema {
 
     /**
      * Makes cleaning up cheap and even (ADR 0012). It needs no new version, which earlier releases
-     * would reject. A table with options, or with another owner, is its administrator's. Tuning is
-     * optional, so no failure of it stops the start.
+     * would reject. A table with options, with another owner, or with an application's rows is its
+     * administrator's. Tuning is optional, so no failure of it stops the start.
      */
     private static void tuneJournal(Statement statement) throws SQLException {
         try (ResultSet untuned =
@@ -148,6 +152,12 @@ public final class Schema {
                         "SELECT 1 FROM pg_class WHERE oid = 'event_journal'::regclass AND"
                                 + " reloptions IS NULL AND pg_has_role(relowner, 'USAGE')")) {
             if (!untuned.next()) return;
+        }
+        try (ResultSet foreign =
+                statement.executeQuery(
+                        "SELECT 1 FROM event_journal WHERE persistence_id NOT LIKE 'ringfence|%'"
+                                + " LIMIT 1")) {
+            if (foreign.next()) return;
         }
         statement.execute("SAVEPOINT tuning; SET LOCAL lock_timeout = " + TUNING_WAIT.toMillis());
         try {

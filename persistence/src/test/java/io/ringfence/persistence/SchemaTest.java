@@ -3,6 +3,14 @@ package io.ringfence.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+
+import io.ringfence.persistence.journal.StoreIdentity;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -11,8 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 class SchemaTest {
     @RegisterExtension static final SharedServer SERVER = new SharedServer();
@@ -29,6 +35,16 @@ class SchemaTest {
     void theTablesMatchThePluginsSchema() throws Exception {
         Database ours = SERVER.fresh();
         Schema.prepare(ours);
+        Database theirs = ofAnAkkaApplication();
+        assertThat(SharedServer.rows(ours, COLUMNS))
+                .isEqualTo(SharedServer.rows(theirs, COLUMNS))
+                .hasSizeGreaterThan(30);
+        assertThat(SharedServer.rows(ours, INDEXES))
+                .isEqualTo(SharedServer.rows(theirs, INDEXES))
+                .isNotEmpty();
+    }
+
+    private Database ofAnAkkaApplication() throws Exception {
         Database theirs = SERVER.fresh();
         try (InputStream script =
                 getClass().getResourceAsStream("/schema/postgres/postgres-create-schema.sql")) {
@@ -38,12 +54,106 @@ class SchemaTest {
                             .replace("CONCURRENTLY", "")
                             .split(";\\s*"));
         }
-        assertThat(SharedServer.rows(ours, COLUMNS))
-                .isEqualTo(SharedServer.rows(theirs, COLUMNS))
-                .hasSizeGreaterThan(30);
-        assertThat(SharedServer.rows(ours, INDEXES))
-                .isEqualTo(SharedServer.rows(theirs, INDEXES))
-                .isNotEmpty();
+        return theirs;
+    }
+
+    /** The catalog's rows get another transaction id with any change of a table. */
+    private static List<String> definitions(Database database) throws Exception {
+        return SharedServer.rows(
+                database,
+                "SELECT relname, c.xmin, attname, a.xmin FROM pg_class c JOIN pg_attribute a ON"
+                    + " attrelid = c.oid WHERE relnamespace = 'public'::regnamespace ORDER BY 1,"
+                    + " 3");
+    }
+
+    private static Database inSchemas(Database database, String path) {
+        return new Database(
+                database.jdbcUrl() + "?currentSchema=" + path,
+                database.user(),
+                database.password());
+    }
+
+    @Test
+    void theEmptyTablesOfAnAkkaApplicationStayUnchangedAndTheAdviceWorks() throws Exception {
+        Database theirs = ofAnAkkaApplication();
+        List<String> before = definitions(theirs);
+        String advice = "CREATE SCHEMA ringfence_journal AUTHORIZATION ringfence";
+
+        assertThatThrownBy(() -> Schema.prepare(theirs))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContainingAll(
+                        "public.event_journal", advice, "currentSchema=ringfence_journal");
+        SharedServer.run(theirs, advice);
+        Schema.prepare(inSchemas(theirs, "ringfence_journal"));
+
+        assertThat(definitions(theirs)).isEqualTo(before);
+        assertThat(SharedServer.rows(theirs, "TABLE ringfence_journal.event_journal")).isEmpty();
+    }
+
+    @Test
+    void noNewTableHidesThatOfAnApplicationWithTheSameSearchPath() throws Exception {
+        Database theirs = ofAnAkkaApplication();
+        SharedServer.run(theirs, "CREATE SCHEMA AUTHORIZATION CURRENT_USER");
+
+        assertThatThrownBy(() -> Schema.prepare(theirs))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContaining("public.event_journal");
+    }
+
+    @Test
+    void tablesThatAnEarlierBuildHasAdoptedOpenAndAreNotTuned() throws Exception {
+        Database shared = ofAnAkkaApplication();
+        SharedServer.run(
+                shared,
+                "INSERT INTO event_journal (persistence_id, sequence_number, writer,"
+                        + " event_ser_id, event_ser_manifest, event_payload)"
+                        + " VALUES ('cart|1', 1, 'w', 1, '', '')");
+        for (int version = 1; version <= 3; version++) {
+            SharedServer.run(shared, Schema.script(version).toArray(String[]::new));
+        }
+        List<String> before = definitions(shared);
+
+        Schema.prepare(shared);
+
+        assertThat(definitions(shared)).isEqualTo(before);
+    }
+
+    @Test
+    void theSettingsOfAnApplicationsPluginsChooseNoTableOfAReplica() {
+        Config config =
+                with(
+                        """
+                        jdbc-journal.tables.event_journal { schemaName = a, tableName = b }
+                        jdbc-journal.tables.event_journal.columnNames.writer = c
+                        jdbc-journal.tables.event_tag.schemaName = a
+                        jdbc-journal.dao = Legacy
+                        jdbc-journal.event-adapter-bindings { "java.lang.Object" = tagger }
+                        jdbc-snapshot-store.tables.snapshot.schemaName = a
+                        jdbc-snapshot-store.dao = Legacy
+                        """);
+        for (String plugin : List.of("ringfence.journal", Journal.SNAPSHOT_PLUGIN_ID)) {
+            assertThat(config.getConfig(plugin)).isEqualTo(ConfigFactory.load().getConfig(plugin));
+        }
+    }
+
+    @Test
+    void eventsThatAnEarlierBuildWroteToAnApplicationsTableAreNotLeftBehind() throws Exception {
+        Database database = SERVER.fresh();
+        Schema.prepare(database);
+        SharedServer.run(database, "CREATE TABLE events AS SELECT 'ringfence|g|r1' persistence_id");
+        List<String> ids = List.of("ringfence|g|r1");
+        String own = "jdbc-journal.tables.event_journal.tableName = events\n";
+        String advice = "ringfence.journal.tables = ${jdbc-journal.tables}";
+
+        assertThatThrownBy(() -> StoreIdentity.requireNoEventsElsewhere(database, with(own), ids))
+                .hasMessageContaining(advice);
+        StoreIdentity.requireNoEventsElsewhere(database, with(own + advice), ids);
+    }
+
+    private static Config with(String application) {
+        return ConfigFactory.parseString(application)
+                .withFallback(ConfigFactory.defaultReferenceUnresolved())
+                .resolve();
     }
 
     @Test

@@ -2,15 +2,19 @@ package io.ringfence.internal.runtime;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.SessionLock;
+import io.ringfence.persistence.journal.StoreIdentity;
 import io.ringfence.persistence.journal.StoreRecord;
-import java.util.Optional;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
 
 /** The database of a node's journals: an embedded server, or an external one. */
 public final class NodeDatabase implements AutoCloseable {
@@ -68,6 +72,7 @@ public final class NodeDatabase implements AutoCloseable {
         if (external.isEmpty()) return Ownership.BY_DIRECTORY;
         if (lock.filter(SessionLock::isHeld).isEmpty()) {
             store.check(external.get(), place.persistenceIds());
+            StoreIdentity.requireNoEventsElsewhere(external.get(), config, place.persistenceIds());
             lock =
                     Optional.of(
                             SessionLock.take(

@@ -1,9 +1,10 @@
 package io.ringfence.persistence.journal;
 
-import static io.ringfence.persistence.journal.JournalInsert.quoted;
+import static io.ringfence.persistence.jdbc.ForeignTables.quoted;
 
 import akka.persistence.jdbc.config.EventJournalTableColumnNames;
 import akka.persistence.jdbc.config.EventJournalTableConfiguration;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

@@ -1,8 +1,15 @@
 package io.ringfence.persistence.journal;
 
+import static io.ringfence.persistence.jdbc.ForeignTables.quoted;
+
 import akka.persistence.PersistentRepr;
 import akka.persistence.jdbc.config.EventJournalTableColumnNames;
 import akka.persistence.jdbc.config.EventJournalTableConfiguration;
+
+import io.ringfence.persistence.jdbc.ForeignTables;
+
+import org.postgresql.util.ByteBufferByteStreamWriter;
+
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -10,7 +17,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.postgresql.util.ByteBufferByteStreamWriter;
 
 /**
  * Inserts rows into the plugin's event table with one statement, and therefore atomically. Omitted
@@ -40,7 +46,7 @@ public final class JournalInsert {
                                 names.eventPayload(),
                                 names.eventSerId(),
                                 names.eventSerManifest())
-                        .map(JournalInsert::quoted)
+                        .map(ForeignTables::quoted)
                         .collect(Collectors.joining(", ", " (", ") VALUES "));
         String begin = "INSERT INTO " + name(table) + columns;
         String row = "(" + String.join(", ", Collections.nCopies(COLUMNS, "?")) + ")";
@@ -52,10 +58,6 @@ public final class JournalInsert {
     static String name(EventJournalTableConfiguration table) {
         String schema = table.schemaName().isEmpty() ? "" : quoted(table.schemaName().get()) + ".";
         return schema + quoted(table.tableName());
-    }
-
-    static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
     }
 
     /** Returns when the server has confirmed that all rows are durable. */

@@ -1,10 +1,13 @@
 package io.ringfence.persistence.journal;
 
+import com.typesafe.config.Config;
+
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Schema;
 import io.ringfence.persistence.StartupException;
+import io.ringfence.persistence.jdbc.ForeignTables;
+
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -21,7 +24,7 @@ import java.util.Optional;
  * @param tablesCreated when the tables there were created, to the microsecond; dumps and standbys
  *     keep this time. Empty without tables
  */
-record StoreIdentity(String schema, Optional<String> tablesCreated) {
+public record StoreIdentity(String schema, Optional<String> tablesCreated) {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(60);
 
     private static final String READABLE_JOURNALS =
@@ -35,7 +38,7 @@ record StoreIdentity(String schema, Optional<String> tablesCreated) {
             ORDER BY 1
             """;
 
-    static StoreIdentity of(Database database) {
+    public static StoreIdentity of(Database database) {
         try (Connection connection = database.connect(QUERY_TIMEOUT);
                 Statement statement = connection.createStatement()) {
             String schema = Optional.ofNullable(connection.getSchema()).orElse("");
@@ -59,7 +62,8 @@ record StoreIdentity(String schema, Optional<String> tablesCreated) {
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(READABLE_JOURNALS)) {
             while (row.next()) {
-                if (hasEvents(connection, row.getString(2), persistenceIds)) {
+                String table = row.getString(2) + ".event_journal";
+                if (ForeignTables.hasEvents(connection, table, persistenceIds)) {
                     schemas.add(row.getString(1));
                 }
             }
@@ -69,16 +73,13 @@ record StoreIdentity(String schema, Optional<String> tablesCreated) {
         }
     }
 
-    private static boolean hasEvents(Connection connection, String quotedSchema, List<String> ids)
-            throws SQLException {
-        String query =
-                "SELECT FROM %s.event_journal WHERE persistence_id = ANY (?) LIMIT 1"
-                        .formatted(quotedSchema);
-        try (PreparedStatement statement = connection.prepareStatement(query)) {
-            statement.setArray(1, connection.createArrayOf("varchar", ids.toArray()));
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next();
-            }
+    /** See {@link ForeignTables#requireNoEvents}. */
+    public static void requireNoEventsElsewhere(
+            Database database, Config config, List<String> ids) {
+        try (Connection connection = database.connect(QUERY_TIMEOUT)) {
+            ForeignTables.requireNoEvents(connection, config, ids);
+        } catch (SQLException e) {
+            throw unreadable(database, e);
         }
     }
 
