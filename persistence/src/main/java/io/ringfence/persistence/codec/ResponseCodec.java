@@ -30,11 +30,13 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.message.ClockReading;
+import io.ringfence.protocol.message.Consent;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
+
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -142,6 +144,8 @@ final class ResponseCodec {
         m.hears().ifPresent(leader -> record.setHears(proto(leader)));
         m.founding().ifPresent(founding -> record.setFounding(proto(founding)));
         m.members().ifPresent(members -> record.setMembers(MembersCodec.record(members)));
+        if (m.consent().requested()) record.setInit(true);
+        m.consent().objection().ifPresent(record::setObjection);
         return record.build();
     }
 
@@ -246,7 +250,9 @@ final class ResponseCodec {
                     entryId(p.hasLast(), p.getLast(), "last entry"),
                     optional(p.hasHears(), p.getHears(), l -> ValueCodec.leader(true, l, "hears")),
                     optional(p.hasFounding(), p.getFounding(), f -> founding(true, f)),
-                    members(p.hasMembers(), p.getMembers()));
+                    members(p.hasMembers(), p.getMembers()),
+                    new Consent(
+                            p.getInit(), optional(p.hasObjection(), p.getObjection(), why -> why)));
         }
 
         private static Optional<Members> members(boolean present, Proto.Members p) {

@@ -6,9 +6,12 @@ import io.ringfence.protocol.Nonce;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.log.Log;
+import io.ringfence.protocol.message.Consent;
 import io.ringfence.protocol.message.Response;
 import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -88,6 +91,11 @@ public record Election(
     /** Clears the votes for another campaign, and keeps the pre-vote responses. */
     Election withoutVotes() {
         return ElectionBuilder.builder(this).grants(new TreeMap<>()).taken(new TreeMap<>()).build();
+    }
+
+    /** What the nodes that have responded to the pre-vote say to an empty group. */
+    List<Consent> consents() {
+        return probed.values().stream().map(Response.ProbeAnswer::consent).toList();
     }
 
     Election founding(Founding agreed) {

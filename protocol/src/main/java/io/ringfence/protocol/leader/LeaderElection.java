@@ -18,6 +18,7 @@ import io.ringfence.protocol.message.Response.ProbeAnswer;
 import io.ringfence.protocol.message.Response.Refused;
 import io.ringfence.protocol.message.Response.VoteTaken;
 import io.ringfence.protocol.replica.SafetyRules;
+
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -196,12 +197,12 @@ final class LeaderElection {
     }
 
     /** Whether enough voters responded. A campaign without them would only waste a term. */
-    private static boolean mayWin(LeaderStep step, LogChoice choice) {
+    private boolean mayWin(LeaderStep step, LogChoice choice) {
         if (choice.adoptable().isPresent()) return true;
         SortedMap<ReplicaId, ProbeAnswer> probed = step.election().probed();
         return !step.roster().isJoining()
                 && probed.keySet().containsAll(step.knownReplicas())
-                && LogSummary.origin(LogSummary.ofAll(probed)).isPresent();
+                && recovery.origin(step, LogSummary.ofAll(probed)).isPresent();
     }
 
     /** Transfers leadership if the local replica is not a voter, while another node could lead. */

@@ -22,7 +22,9 @@ import io.ringfence.protocol.message.Response.Granted;
 import io.ringfence.protocol.message.Response.LogFetched;
 import io.ringfence.protocol.message.Response.ProbeAnswer;
 import io.ringfence.protocol.replica.SafetyRules;
+
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,11 +58,20 @@ final class LeaderRecovery {
             return;
         }
         SortedMap<ReplicaId, LogSummary> known = known(step);
-        Optional<EntryId> origin = LogSummary.origin(known.values());
+        Optional<EntryId> origin = origin(step, known.values());
         boolean asked = known.keySet().containsAll(step.knownReplicas());
         if (origin.isPresent() && asked && rules.mayFound(step.roster(), probedGrants(step))) {
             bootstrap(step, grants, origin.get());
         }
+    }
+
+    /** The entry from which a group may be bootstrapped. Only an empty group needs consent. */
+    Optional<EntryId> origin(LeaderStep step, Collection<LogSummary> logs) {
+        return LogSummary.origin(logs)
+                .filter(
+                        origin ->
+                                !origin.equals(EntryId.ZERO)
+                                        || rules.mayCreate(step.election().consents()));
     }
 
     /** The votes of the incarnations that also responded to the pre-vote. */

@@ -10,10 +10,12 @@ import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.message.Consent;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.GroupRecovery;
 import io.ringfence.protocol.replica.SafetyRules;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -50,8 +52,10 @@ final class NotServingReasons {
                         + members.filter(Members::areChanging)
                                 .map(m -> ", while the voters change: " + Describe.members(m))
                                 .orElse("")
-                        + refused;
+                        + refused
+                        + objections(e).map(text -> "; " + text).orElse("");
             }
+            if (objections(e).isPresent()) return uninitialized(s) + objections(e).get() + refused;
             return why(s, quorum)
                     + ": "
                     + standings(s)
@@ -76,6 +80,23 @@ final class NotServingReasons {
                 + " replicas"
                 + silent(e, quorum.all(), e.grants())
                 + refused;
+    }
+
+    /** Present if all responding replicas are empty, and one of them prevents an empty group. */
+    private static Optional<String> objections(Election e) {
+        boolean blank =
+                LogSummary.origin(LogSummary.ofAll(e.probed())).equals(Optional.of(EntryId.ZERO));
+        if (!blank || SafetyRules.ALL.mayCreate(e.consents())) return Optional.empty();
+        List<String> all = e.consents().stream().flatMap(c -> c.objection().stream()).toList();
+        return Optional.of(String.join("; ", all) + ". " + Consent.REMEDY);
+    }
+
+    /** A voter that does not respond may have the group's data. */
+    private static String uninitialized(LeaderState s) {
+        String silent = silent(s.election(), s.knownReplicas(), s.election().probed());
+        return s.election().probed().keySet().containsAll(s.knownReplicas())
+                ? "the group is not initialized: "
+                : "no responding replica has data" + silent + ": ";
     }
 
     /** Lists the replicas that have not responded; an empty string if all have. */

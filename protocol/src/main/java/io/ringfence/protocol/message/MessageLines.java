@@ -11,6 +11,7 @@ import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.log.LogLines;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+
 import java.util.Locale;
 import java.util.Optional;
 
@@ -200,7 +201,9 @@ public final class MessageLines {
                     + hears
                     + " group="
                     + Describe.founding(m.founding())
-                    + members(m.members());
+                    + members(m.members())
+                    + (m.consent().requested() ? " init" : "")
+                    + (m.consent().objection().isPresent() ? " objects" : "");
         }
         if (message instanceof Response.Granted m) {
             return "Granted term="

@@ -20,6 +20,7 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.LogSlice;
 import io.ringfence.protocol.log.Snapshot;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -40,6 +41,7 @@ public sealed interface Response extends Message {
      * @param founding empty when the replica is in no group
      * @param members the latest membership in the replica's log, committed or not; empty if it
      *     never changed
+     * @param consent added when the response is sent
      */
     record ProbeAnswer(
             Standing from,
@@ -49,8 +51,28 @@ public sealed interface Response extends Message {
             EntryId last,
             Optional<LeaderId> hears,
             Optional<Founding> founding,
-            Optional<Members> members)
-            implements Response {}
+            Optional<Members> members,
+            Consent consent)
+            implements Response {
+        public ProbeAnswer(
+                Standing from,
+                Term term,
+                LeaderId leader,
+                Nonce nonce,
+                EntryId last,
+                Optional<LeaderId> hears,
+                Optional<Founding> founding,
+                Optional<Members> members) {
+            this(from, term, leader, nonce, last, hears, founding, members, Consent.TACIT);
+        }
+
+        /** Adds the node's consent, unless the replica has entries, so that the group exists. */
+        public ProbeAnswer with(Consent given) {
+            if (!last.equals(EntryId.ZERO)) return this;
+            return new ProbeAnswer(
+                    from, term, leader, nonce, last, hears, founding, members, given);
+        }
+    }
 
     /**
      * The replica has durably granted its vote in {@code term} to this leader.

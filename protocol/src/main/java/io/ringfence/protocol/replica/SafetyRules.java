@@ -31,12 +31,14 @@ import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPositions;
+import io.ringfence.protocol.message.Consent;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -238,6 +240,12 @@ public class SafetyRules extends SnapshotSafetyRules {
     /** A bootstrap needs every voter, because a missing one may have a log. */
     public boolean mayFound(Roster roster, SortedMap<ReplicaId, Response.Granted> grants) {
         return !roster.isJoining() && grants.keySet().containsAll(roster.voters());
+    }
+
+    /** One objection prevents an empty group, unless an operator has asked for it (ADR 0087). */
+    public boolean mayCreate(List<Consent> all) {
+        return all.stream().anyMatch(Consent::requested)
+                || all.stream().allMatch(each -> each.objection().isEmpty());
     }
 
     /**

@@ -24,6 +24,7 @@ import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -78,6 +79,7 @@ final class Ledger {
     private long readsDone;
     private long changes;
     private boolean founded;
+    private final ConsentLedger consents = new ConsentLedger();
     private Consumer<SimulatedGroup.Step> machines = step -> {};
 
     Ledger(SnapshotSettings settings) {
@@ -170,6 +172,7 @@ final class Ledger {
     }
 
     private void onFounded(Founding founding) {
+        consents.onFounded(founding);
         founded = true;
         if (!founding.isAnew() || founding.origin().equals(origin)) return;
         origin = founding.origin();
@@ -272,6 +275,7 @@ final class Ledger {
     }
 
     private void onCommitted(Entry entry) {
+        consents.onCommitted();
         int position = (int) entry.index().value() - 1;
         if (position < committed.size()) {
             check(
@@ -478,6 +482,10 @@ final class Ledger {
     /** The number of disaster recoveries. */
     long recoveries() {
         return recoveries;
+    }
+
+    ConsentLedger consents() {
+        return consents;
     }
 
     boolean isFounded() {

@@ -11,6 +11,7 @@ import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
+
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -265,6 +266,16 @@ abstract class SimOperations {
     final void join(SimNode n) {
         recorded("joins", n);
         n.joins = true;
+    }
+
+    final void object(SimNode n) {
+        recorded("object", n);
+        world().ledger().consents().object(n.id);
+    }
+
+    final void init(SimNode n) {
+        recorded("init", n);
+        world().ledger().consents().init(n.id);
     }
 
     void erase(SimNode n) {

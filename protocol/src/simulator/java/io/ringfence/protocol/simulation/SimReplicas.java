@@ -16,6 +16,7 @@ import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -152,7 +153,7 @@ final class SimReplicas {
                     local || received instanceof SnapshotChunkMessage
                             ? a.response().leader().replica()
                             : sender;
-            links.send(new Packet(n.id, to, true, withHeap(n, withClocks(n, a.response()))));
+            links.send(new Packet(n.id, to, true, withNode(n, withClocks(n, a.response()))));
         } else if (action instanceof Action.Keep a) {
             n.volatileState = a.volatileState();
         } else if (action instanceof Action.Apply a) {
@@ -181,7 +182,8 @@ final class SimReplicas {
         return n.clock.addTo(response, new Moment(n.host.nowMillis, n.host.wallMillis));
     }
 
-    private static Response withHeap(SimNode n, Response response) {
+    private Response withNode(SimNode n, Response response) {
+        if (response instanceof Response.ProbeAnswer m) return m.with(ledger.consents().of(n.id));
         return response instanceof Response.Appended appended
                 ? appended.with(n.host.reading())
                 : response;

@@ -2,6 +2,7 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.replica.SafetyRules;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -45,8 +46,9 @@ final class Simulation extends SimTurns {
                     SimPurges::new,
                     SimFailover::new,
                     SimClockRates::new,
-                    // The last one, because the group may not survive it.
-                    SimBlackout::new);
+                    // The last ones, because the group may not survive them.
+                    SimBlackout::new,
+                    SimMissingDisks::new);
 
     private static final int FAULTY_STEPS_MIN = 600;
     private static final int FAULTY_STEPS_MAX = 1_800;

@@ -23,10 +23,12 @@ import io.ringfence.protocol.log.KeptSnapshots;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.message.Consent;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -220,6 +222,14 @@ public enum Mutant {
                 @Override
                 boolean acceptsFounding(ReplicaState s, Message.Found m) {
                     return s.log().isEmpty();
+                }
+            }),
+    /** Nodes whose disks are missing create an empty group. */
+    OBJECTION_IGNORED(
+            new SafetyRules() {
+                @Override
+                public boolean mayCreate(List<Consent> all) {
+                    return true;
                 }
             }),
     /** A recovered group is led without the recovery source's log. */

@@ -18,6 +18,7 @@ import io.ringfence.protocol.replica.Mutant;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.SafetyRules;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -199,6 +200,8 @@ final class Script {
             case "promote" -> world.calls().promote(node(w[1]));
             case "change" -> world.calls().change(node(w[1]), ScriptGiven.change(w));
             case "members" -> print(ScriptGiven.members(node(w[1])));
+            case "object" -> nodes(w[1]).forEach(n -> world.ledger().consents().object(n.id));
+            case "init" -> world.ledger().consents().init(node(w[1]).id);
             case "joins" -> nodes(w[1]).forEach(n -> n.joins = true);
             case "founds" -> nodes(w[1]).forEach(n -> n.joins = false);
             case "read" -> world.calls().read(node(w[1]));

@@ -6,6 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringfence.protocol.Invariants;
 import io.ringfence.protocol.replica.Mutant;
 import io.ringfence.protocol.replica.SafetyRules;
+
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,11 +25,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs the deterministic simulation: {@code -Dseeds=10000} for that many seeds, {@code -Dseed=7}
@@ -103,6 +105,7 @@ class SimulationTest {
                     Map.entry("wrong states copied", 1),
                     Map.entry("dead voters replaced", 1),
                     Map.entry("recoveries interrupted", 1),
+                    Map.entry("losses of all disks", 1),
                     Map.entry("blackouts with a quorum", 1),
                     Map.entry("blackouts without a quorum", 1));
 
