@@ -17,6 +17,7 @@ import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -142,6 +143,15 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
      * @param within at most a day; most often a fraction of a second is enough
      */
     CompletionStage<Outcome<EntryId>> transfer(String to, Duration within);
+
+    /**
+     * Creates this group, empty: see {@link ReplicaHost#initialize}, which covers all groups of a
+     * node. {@code Done} follows once the group serves. The outcome is {@code Rejected(Failed)} if
+     * the group exists. Never completes exceptionally.
+     *
+     * @param within how long to wait for all voters; at most a day
+     */
+    CompletionStage<Outcome<EntryId>> initialize(Duration within);
 
     /**
      * Activates the state machine version, the types and the data format of the release that all

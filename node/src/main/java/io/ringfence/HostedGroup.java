@@ -9,6 +9,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Source;
+
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
@@ -25,12 +26,14 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.SessionRequester;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.internal.LocalGroupHandle;
+import io.ringfence.internal.context.GroupCreation;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.effects.Metadata;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +80,7 @@ public final class HostedGroup<C, R> implements Submitter<C, R> {
     private volatile CompletableFuture<GroupHandle<C, R>> handle = new CompletableFuture<>();
 
     private final CompletableFuture<Optional<GroupHandle<C, R>>> ended = new CompletableFuture<>();
+    private volatile GroupCreation creation;
     private volatile ServingState unavailableState = STARTING;
     private volatile Optional<CoordinatedShutdown> lastSystem = Optional.empty();
     private volatile Optional<GroupHandle<C, R>> lastHandle = Optional.empty();
@@ -128,6 +132,7 @@ public final class HostedGroup<C, R> implements Submitter<C, R> {
 
     /** Starts the group on a new actor system. */
     GroupHandle<C, R> start(ActorSystem<?> next) {
+        creation = GroupCreation.of(next, name());
         partitions.ifPresent(all -> all.start(next));
         CompletableFuture<GroupHandle<C, R>> awaited = handle;
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(next);
@@ -333,7 +338,9 @@ public final class HostedGroup<C, R> implements Submitter<C, R> {
     /** Asks the other replicas, because a wiped replica looks like that of a new group. */
     private CompletionStage<Boolean> isNew() {
         GroupHandle<C, R> here = handle.getNow(null);
-        if (here == null || !(here.serving() instanceof ServingState.NotServing)) {
+        if (here == null
+                || !(here.serving() instanceof ServingState.NotServing)
+                || creation.isLeftOutOfRestore()) {
             return CompletableFuture.completedFuture(false);
         }
         return inTime(

@@ -4,23 +4,28 @@ import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.Ringfence.Afterwards;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Submitter;
 import io.ringfence.api.internal.client.Deadline;
+import io.ringfence.api.internal.client.Requester;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.internal.Initialization;
 import io.ringfence.internal.config.ConfigLists;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.replica.StoredState;
+import io.ringfence.internal.runtime.EmptyGroups;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.internal.runtime.NodeDatabase;
 import io.ringfence.internal.runtime.NodePlace;
@@ -35,12 +40,18 @@ import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.StartupException;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.table.StateTable;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,8 +62,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a replica with its data directory, an embedded PostgreSQL, and an actor system, which it
@@ -362,6 +371,23 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
         return all.get(0).whileLeading(name, task);
     }
 
+    /**
+     * Creates those of this node's groups that do not exist, as {@code ./ringfence init} does, and
+     * returns their names. A new cluster needs this call once, on any one voter, unless its nodes
+     * listen on loopback. <b>Never call it at each start</b>, because nodes whose disks are missing
+     * look like a new cluster. The outcome is {@code Rejected} if all groups exist, and {@code
+     * Unknown} if a voter does not respond in time. Never completes exceptionally.
+     *
+     * @param within how long to wait for all voters; at most a day
+     */
+    public CompletionStage<Outcome<List<String>>> initialize(Duration within) {
+        Map<String, GroupHandle<?, ?>> handles = new LinkedHashMap<>();
+        all.forEach(each -> each.current().ifPresent(handle -> handles.put(each.name(), handle)));
+        return handles.size() == all.size()
+                ? Initialization.ofAll(handles, within)
+                : Requester.rejected(new Rejection.NotServing("the node is not in its cluster"));
+    }
+
     /** Calls {@link HostedGroup#readinessOf} for all groups, as {@code /health/ready} does. */
     public CompletionStage<Readiness> readiness() {
         if (isTrial()) {
@@ -541,8 +567,8 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
         system = next;
         metrics.ifPresent(Ringfence.get(next)::metrics);
         Ringfence.get(next).observations(observations);
-        stored.start(
-                next, () -> all.stream().<GroupHandle<?, ?>>map(each -> each.start(next)).toList());
+        EmptyGroups.decide(next, stored.groups(), stored.directory());
+        all.forEach(each -> each.start(next));
         verdicts = Ringfence.get(next).verdicts();
     }
 

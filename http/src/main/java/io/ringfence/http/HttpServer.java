@@ -1,12 +1,14 @@
 package io.ringfence.http;
 
 import com.typesafe.config.Config;
+
 import io.ringfence.HostedGroup;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.routes.EntityRoutes;
 import io.ringfence.http.internal.routes.GroupRoutes;
+import io.ringfence.http.internal.routes.InitRoute;
 import io.ringfence.http.internal.routes.InspectorRoutes;
 import io.ringfence.http.internal.routes.PartitionRoutes;
 import io.ringfence.http.internal.routes.PartitionSite;
@@ -37,11 +39,15 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.SocketAddress;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,8 +58,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Internal: an HTTP server on its own thread. It outlives the actor system of a downed node, so
@@ -150,11 +154,11 @@ public final class HttpServer implements AutoCloseable {
             Map<HostedGroup<?, ?>, Routes> routesOf) {
         List<String> names = groups.stream().map(HostedGroup::name).sorted().toList();
         HttpSettings settings = HttpSettings.of(config);
-        List<OperatedGroup<?, ?>> operated = new ArrayList<>();
+        Map<String, OperatedGroup<?, ?>> operated = new LinkedHashMap<>();
         Map<String, Site> all = new TreeMap<>();
         for (HostedGroup<?, ?> group : groups) {
             OperatedGroup<?, ?> each = CurrentGroup.of(group, peers.isPresent());
-            operated.add(each);
+            operated.put(group.name(), each);
             Routes routes = new Routes(group.name());
             GroupRoutes.addOperators(
                     settings,
@@ -192,8 +196,11 @@ public final class HttpServer implements AutoCloseable {
             all.put(group.name(), routes);
             routesOf.put(group, routes);
         }
-        Site site = new GroupPaths(all, NodeReadinessRoutes.of(groups), groups.get(0).name());
-        return listen(config, listening, site, new Draining(operated.get(0)), metrics);
+        String first = groups.get(0).name();
+        Routes node = NodeReadinessRoutes.of(groups);
+        if (groups.size() > 1) new InitRoute(settings, operated).addTo(node);
+        Site site = new GroupPaths(all, node, first);
+        return listen(config, listening, site, new Draining(operated.get(first)), metrics);
     }
 
     @SuppressWarnings("unchecked") // the caller checked the state machine

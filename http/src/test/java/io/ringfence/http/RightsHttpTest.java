@@ -3,21 +3,16 @@ package io.ringfence.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.CapturedLog;
 import io.ringfence.http.HttpGroup.Answer;
 import io.ringfence.http.internal.routes.GroupRoutes;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.internal.token.Right;
-import java.io.IOException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,6 +21,15 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Tokens with rights. For each right, a token of the same name has only that right. */
 @Isolated("reads the audit log of all servers")
@@ -87,6 +91,7 @@ class RightsHttpTest {
             POST /v1/leader/step-down       | operate
             POST /v1/leader/transfer        | operate
             POST /v1/activate               | operate
+            POST /v1/init                   | operate
             POST /v1/snapshot               | operate
             GET /v1/backup                  | operate
             GET /                           | open

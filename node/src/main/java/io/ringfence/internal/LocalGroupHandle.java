@@ -7,6 +7,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.stream.javadsl.Source;
+
 import io.ringfence.FailoverBound;
 import io.ringfence.GroupBackup;
 import io.ringfence.GroupHandle;
@@ -30,6 +31,7 @@ import io.ringfence.api.internal.client.SessionRequester;
 import io.ringfence.api.internal.client.Watches;
 import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.GroupCreation;
 import io.ringfence.internal.context.HostSetup;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
@@ -52,6 +54,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.effects.EventId;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -218,6 +221,12 @@ public final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaI
     @Override
     public CompletionStage<Outcome<EntryId>> stepDown(Duration within) {
         return requester.requestEntry(new Operation.StepDown(), within);
+    }
+
+    @Override
+    public CompletionStage<Outcome<EntryId>> initialize(Duration within) {
+        GroupCreation creation = GroupCreation.of(system, shared.group());
+        return new Initialization(shared, creation, within).start();
     }
 
     @Override

@@ -7,7 +7,9 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.pattern.Patterns;
+
 import com.typesafe.config.Config;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.FailoverBound;
@@ -27,12 +29,14 @@ import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
 import io.ringfence.internal.config.GroupValidator;
 import io.ringfence.internal.config.GuestConfig;
+import io.ringfence.internal.config.NodeAddress;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.config.SettingsTree.SizeSetting;
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.context.GroupClock;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.GroupCreation;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.HostSetup;
@@ -82,8 +86,10 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.message.Consent;
 import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.partition.Placement;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -396,6 +402,12 @@ public final class NodeGroups {
                     List.of(group),
                     config,
                     name -> StoredState.read(name, settings.replica(), config));
+            if (!NodeAddress.isLoopback(config)) {
+                String why = "%s has no data of the group %s in its database";
+                GroupCreation.of(system, group.name())
+                        .unasked(
+                                Consent.objection(why.formatted(settings.replica(), group.name())));
+            }
         }
         TypeProblems.log(group);
         return roster;

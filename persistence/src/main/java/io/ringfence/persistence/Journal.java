@@ -3,11 +3,14 @@ package io.ringfence.persistence;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+
 import io.ringfence.persistence.jdbc.SessionSettings;
 import io.ringfence.protocol.ReplicaId;
+
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The ids and settings with which replicas use Akka Persistence. The replicas of one node share a
@@ -41,6 +44,13 @@ public final class Journal {
     /** The persistence id of a replica's events and snapshots. It never changes. */
     public static String persistenceId(String group, ReplicaId replica) {
         return "ringfence|" + group + "|" + replica;
+    }
+
+    /** The group in a persistence id of that replica; empty for any other persistence id. */
+    public static Optional<String> groupOf(String persistenceId, ReplicaId replica) {
+        return Stream.of(persistenceId.split("[|]"))
+                .filter(group -> persistenceId(group, replica).equals(persistenceId))
+                .findFirst();
     }
 
     /**

@@ -18,6 +18,7 @@ import io.ringfence.app.command.data.PutCommand;
 import io.ringfence.app.command.data.TransactionCommand;
 import io.ringfence.app.command.data.WatchCommand;
 import io.ringfence.app.command.internal.EntityCommands;
+import io.ringfence.app.command.internal.InitCommand;
 import io.ringfence.app.command.internal.PurgeCommand;
 import io.ringfence.app.command.local.DemoCommand;
 import io.ringfence.app.command.local.EmptyReplicaCommand;
@@ -26,6 +27,10 @@ import io.ringfence.app.command.local.NodeCommand;
 import io.ringfence.app.command.local.RecoveryCommands;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.LoadedSettings;
+
+import picocli.CommandLine;
+import picocli.CommandLine.IFactory;
+
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +38,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import picocli.CommandLine;
-import picocli.CommandLine.IFactory;
 
 /**
  * The subcommands of {@code ringfence}, by name. Creating a subcommand reflects on its class, which
@@ -46,6 +49,7 @@ final class CommandTree {
             List.of(
                     Map.entry("demo", DemoCommand.class),
                     Map.entry("node", NodeCommand.class),
+                    Map.entry("init", InitCommand.class),
                     Map.entry("put", PutCommand.class),
                     Map.entry("get", GetCommand.class),
                     Map.entry("delete", KeyCommands.Delete.class),

@@ -3,6 +3,7 @@ package io.ringfence.app.command;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static io.ringfence.app.command.RestoreScene.assertFilled;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Group;
@@ -15,11 +16,7 @@ import io.ringfence.entities.Shop.Stock;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterReply;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +24,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** All groups of a node are restored into one directory, and none starts empty by mistake. */
 @Tag("ci")
@@ -75,8 +78,6 @@ class RestoreGroupsTest {
         restore(node, "depot");
         restore(node, "shop-7");
         restore(node, "shop-7");
-        assertThat(scene.refused(node))
-                .contains("has no data of the group shop, ledger", "start-empty = [shop, ledger]");
         restore(node, "ledger");
         interruptRestoreOfShop(node);
         assertThat(scene.refused(node)).contains("did not complete: run ringfence restore again");
@@ -118,12 +119,27 @@ class RestoreGroupsTest {
     }
 
     @Test
+    void aGroupThatWasLeftOutCanStillBeRestoredAfterAStart() throws Exception {
+        ReplicaSetup<?, ?> node = scene.setup("late", "r1", COUNTER, DEPOT);
+        restore(node, "depot");
+        scene.start(node);
+        scene.awaitUnready("r1", "has no data of the group shop-7");
+        scene.stop();
+
+        restore(node, "shop-7");
+
+        assertThat(add(scene.start(node), COUNTER, 0)).isEqualTo(3);
+    }
+
+    @Test
     void aMissingGroupStartsEmptyOnRequestAndALaterOneWithout() throws Exception {
         ReplicaSetup<?, ?> node = scene.setup("asked", "r1", COUNTER, DEPOT);
         restore(node, "shop-7");
-        assertThat(scene.refused(node)).contains("ringfence.start-empty = [depot]");
+        scene.start(node);
+        assertThat(scene.awaitUnready("r1", "was restored from a backup"))
+                .contains("has no data of the group depot", "ringfence init");
 
-        scene.start(RestoreScene.with("ringfence.start-empty = [depot]", node));
+        assertThat(scene.online("init")).isEqualToIgnoringNewLines("Created the group depot.");
         scene.fill(DEPOT, 5);
         scene.stop();
 

@@ -1,6 +1,7 @@
 package io.ringfence.internal.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -18,10 +19,11 @@ final class LeaderCheck {
 
     private LeaderCheck() {}
 
-    /** False for the requests that a node resends to the next leader by itself. */
+    /** False for the requests that a node resends to the next leader, or that need none. */
     static boolean isNeeded(HttpRequest request) {
         return !request.isRead()
                 && !request.has("Ringfence-Session")
+                && !request.path().startsWith("/v1/init")
                 && !request.path().startsWith("/v1/sessions")
                 && !request.path().startsWith("/v1/timestamps");
     }

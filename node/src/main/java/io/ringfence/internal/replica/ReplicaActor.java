@@ -18,10 +18,11 @@ import akka.persistence.typed.javadsl.EffectBuilder;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
+
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.client.Actors;
-import io.ringfence.internal.context.AwaitedGroups;
 import io.ringfence.internal.context.GroupContext;
+import io.ringfence.internal.context.GroupCreation;
 import io.ringfence.internal.context.PermanentFailure;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.RuleLog;
@@ -69,6 +70,7 @@ import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -273,22 +275,21 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     /** Only a bootstrap makes it certain that the group is new: see {@link TypeProblems}. */
     private boolean refusesBootstrap(ReplicaState state, List<Message> messages) {
-        if (!state.log().isEmpty()) return false;
-        AwaitedGroups awaited = AwaitedGroups.of(context.getSystem());
-        if (awaited.isAwaited(shared.group())) {
-            awaited.refusal(shared.group())
-                    .map(GroupActorMessage.BootstrapRejected::new)
-                    .ifPresent(siblings.group()::tell);
-            return true;
+        if (!state.log().isEmpty() || messages.stream().noneMatch(ReplicaActor::createsGroup)) {
+            return false;
         }
-        Optional<String> refusal =
-                messages.stream()
-                                .anyMatch(
-                                        m -> m instanceof Message.Found f && !f.founding().isAnew())
-                        ? TypeProblems.rejectionReason(shared.group(), stateMachine)
-                        : Optional.empty();
+        Optional<String> refusal = TypeProblems.rejectionReason(shared.group(), stateMachine);
         refusal.map(GroupActorMessage.BootstrapRejected::new).ifPresent(siblings.group()::tell);
+        if (refusal.isEmpty()) creation().created();
         return refusal.isPresent();
+    }
+
+    private static boolean createsGroup(Message message) {
+        return message instanceof Message.Found m && !m.founding().isAnew();
+    }
+
+    private GroupCreation creation() {
+        return GroupCreation.of(context.getSystem(), shared.group());
     }
 
     private Effect<Event, ReplicaState> onWake(ReplicaState state) {
@@ -412,8 +413,10 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
 
     /** Proves ownership first: a process that was superseded during a pause must not respond. */
     private void respond(ActorRef<LeaderMessage> to, Response answer) {
+        Response own =
+                answer instanceof Response.ProbeAnswer m ? m.with(creation().consent()) : answer;
         Response measured =
-                heap.addTo(answer, applier.isRestoring() ? written.snapshot() : Optional.empty());
+                heap.addTo(own, applier.isRestoring() ? written.snapshot() : Optional.empty());
         Response timed = clock.addTo(measured, shared.clock().moment());
         storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(timed)));
     }

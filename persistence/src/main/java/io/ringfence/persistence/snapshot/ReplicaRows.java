@@ -2,7 +2,10 @@ package io.ringfence.persistence.snapshot;
 
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.Database;
+import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
+import io.ringfence.protocol.ReplicaId;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -13,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Finds and deletes all that a node's database stores of a replica. Its methods block. */
 public record ReplicaRows(Database database) {
@@ -23,6 +27,21 @@ public record ReplicaRows(Database database) {
             WHERE EXISTS (SELECT FROM event_journal WHERE persistence_id = id)
                OR EXISTS (SELECT FROM snapshot WHERE persistence_id = id)
                OR EXISTS (SELECT FROM ringfence_chunk WHERE persistence_id = id)
+            """;
+
+    /** The recursion visits one index entry for each replica, instead of each row. */
+    private static final String WITH_ENTRIES =
+            """
+            WITH RECURSIVE replica(id) AS (
+                SELECT min(persistence_id) FROM event_journal
+                UNION ALL
+                SELECT (SELECT min(persistence_id) FROM event_journal WHERE persistence_id > id)
+                FROM replica WHERE id IS NOT NULL)
+            SELECT id FROM replica
+            WHERE EXISTS (SELECT FROM event_journal
+                          WHERE persistence_id = id AND event_ser_manifest LIKE '%:EntriesAppended')
+               OR EXISTS (SELECT FROM ringfence_chunk WHERE persistence_id = id)
+            UNION SELECT persistence_id FROM snapshot
             """;
 
     /** One statement, and so one transaction. A new claim fences the chunk store that is open. */
@@ -65,6 +84,22 @@ public record ReplicaRows(Database database) {
             return Set.copyOf(texts(query));
         } catch (SQLException e) {
             throw new ChunkFailure.Unavailable("looking for replicas: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * The groups and partitions of which that replica has entries or a snapshot.
+     *
+     * @throws ChunkFailure.Unavailable if the database does not respond
+     */
+    public Set<String> groupsOf(ReplicaId replica) {
+        try (Connection connection = database.connect(TIMEOUT);
+                PreparedStatement query = connection.prepareStatement(WITH_ENTRIES)) {
+            return texts(query).stream()
+                    .flatMap(id -> Journal.groupOf(id, replica).stream())
+                    .collect(Collectors.toUnmodifiableSet());
+        } catch (SQLException e) {
+            throw new ChunkFailure.Unavailable("looking for groups: " + e.getMessage(), e);
         }
     }
 

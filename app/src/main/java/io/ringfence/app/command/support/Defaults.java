@@ -1,6 +1,7 @@
 package io.ringfence.app.command.support;
 
 import io.ringfence.app.demo.DemoAddresses;
+
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
@@ -38,6 +39,7 @@ public record Defaults(LoadedSettings settings, Map<String, String> environment)
             lock.ttl=10s
             timestamp.count=1
             status.watch=false
+            init.timeout=60s
             step-down.timeout=60s
             transfer.timeout=60s
             member.add.timeout=60s

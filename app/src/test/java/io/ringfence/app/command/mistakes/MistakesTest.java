@@ -1,15 +1,17 @@
 package io.ringfence.app.command.mistakes;
 
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * An operator restores, repartitions or recovers accounts that pay each other, makes random
@@ -51,6 +53,14 @@ class MistakesTest {
                 throw new AssertionError(
                         report.formatted(e, run.operator().transcript(), REPEAT, seed), e);
             }
+        }
+    }
+
+    @Test
+    void nodesWhoseVolumesAreMissingCreateNoGroup(@TempDir Path root) throws InterruptedException {
+        try (Site site = new Site(MissingVolumes.SCENARIO, root)) {
+            new MissingVolumes(Run.of(MissingVolumes.SCENARIO, Scenario.random(1), site))
+                    .carryOut();
         }
     }
 }

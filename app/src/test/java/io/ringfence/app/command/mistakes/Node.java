@@ -1,6 +1,10 @@
 package io.ringfence.app.command.mistakes;
 
 import akka.cluster.typed.Cluster;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.Group;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
@@ -13,6 +17,7 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ServingState;
+
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +31,7 @@ final class Node {
     Layout layout;
     Path directory;
     Optional<Database> database = Optional.empty();
+    Config settings = ConfigFactory.empty();
 
     private final Map<String, Group<?, ?, ?>> groups = new LinkedHashMap<>();
     private ReplicaHost<?, ?> host;
@@ -44,7 +50,7 @@ final class Node {
         }
         ReplicaSetup<?, ?> setup =
                 ReplicaSetup.of(groups.get(names.get(0)), directory)
-                        .withOverrides(TestSettings.PARTITIONS)
+                        .withOverrides(settings.withFallback(TestSettings.PARTITIONS))
                         .withNode(id, address)
                         .withSeeds(seeds.toArray(String[]::new));
         for (String name : names.subList(1, names.size())) {
@@ -65,12 +71,15 @@ final class Node {
         return host != null && !host.whenEnded().toCompletableFuture().isDone();
     }
 
-    /** Why the last start has failed, or the node or one of its groups has stopped by itself. */
+    /** Why the last start has failed, or the node or one of its groups does not go on. */
     Optional<String> refusal() {
         if (host == null) return refusedStart;
         for (HostedGroup<?, ?> group : host.groups()) {
-            if (group.serving() instanceof ServingState.Poisoned failed) {
-                return Optional.of(failed.cause());
+            ServingState state = group.serving();
+            if (state instanceof ServingState.Poisoned failed) return Optional.of(failed.cause());
+            if (state instanceof ServingState.NotServing waits
+                    && waits.reason().contains("is not initialized")) {
+                return Optional.of(waits.reason());
             }
         }
         return runs() ? Optional.empty() : Optional.of(readiness());

@@ -3,6 +3,7 @@ package io.ringfence.http.internal.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.Config;
+
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.NodeMetrics;
 import io.ringfence.http.OperatedGroup;
@@ -14,7 +15,9 @@ import io.ringfence.http.internal.status.StatusRoutes;
 import io.ringfence.http.internal.token.Right;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
+
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -52,6 +55,7 @@ public final class GroupRoutes {
             Routes routes) {
         new ActivationRoutes(settings, group).addTo(routes);
         new BackupRoutes(settings, group).addTo(routes);
+        new InitRoute(settings, Map.of(routes.group(), group)).addTo(routes);
         new LeaderRoutes(settings, group).addTo(routes);
         new MembersRoutes(settings, group).addTo(routes);
         new OutboxRoutes(new OutboxRoutes.OfGroup(settings, group)).addTo(routes);
