@@ -166,7 +166,14 @@ final class LeaderElection {
             }
         }
         if (mayWin(step, choice)) campaign(step);
+        else if (lacksOnlyConsent(step)) step.stepDown(NotServingReasons.notElected(step.state()));
         else handOverIfUnfit(step, choice);
+    }
+
+    /** No further response can come, so the candidate reports the objections at once. */
+    private static boolean lacksOnlyConsent(LeaderStep step) {
+        return step.election().probed().keySet().containsAll(step.knownReplicas())
+                && NotServingReasons.objections(step.election()).isPresent();
     }
 
     /** The remote leader that the replica follows, unless it has resigned in favour of this one. */

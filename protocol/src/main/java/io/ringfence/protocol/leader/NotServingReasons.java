@@ -83,7 +83,7 @@ final class NotServingReasons {
     }
 
     /** Present if all responding replicas are empty, and one of them prevents an empty group. */
-    private static Optional<String> objections(Election e) {
+    static Optional<String> objections(Election e) {
         boolean blank =
                 LogSummary.origin(LogSummary.ofAll(e.probed())).equals(Optional.of(EntryId.ZERO));
         if (!blank || SafetyRules.ALL.mayCreate(e.consents())) return Optional.empty();
