@@ -145,15 +145,6 @@ public interface GroupHandle<C, R> extends GroupClient<C, R> {
     CompletionStage<Outcome<EntryId>> transfer(String to, Duration within);
 
     /**
-     * Creates this group, empty: see {@link ReplicaHost#initialize}, which covers all groups of a
-     * node. {@code Done} follows once the group serves. The outcome is {@code Rejected(Failed)} if
-     * the group exists. Never completes exceptionally.
-     *
-     * @param within how long to wait for all voters; at most a day
-     */
-    CompletionStage<Outcome<EntryId>> initialize(Duration within);
-
-    /**
      * Activates the state machine version, the types and the data format of the release that all
      * members run. A group with {@code ringfence.activation = manual} waits for this. Afterwards
      * only a group of entities can be rolled back. {@code Done} names a committed entry at which

@@ -8,7 +8,6 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupCreation;
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 
@@ -20,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** An operator's request to create a group: see {@link GroupHandle#initialize}. */
+/** An operator's request to create a group, which is empty (ADR 0087). */
 public final class Initialization {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Rejection EXISTS =
@@ -36,7 +35,7 @@ public final class Initialization {
         this.deadline = Deadline.after(within);
     }
 
-    CompletionStage<Outcome<EntryId>> start() {
+    CompletionStage<Outcome<String>> start() {
         boolean hasEntries =
                 shared.published().replica().filter(r -> !r.state().log().isEmpty()).isPresent();
         if (hasEntries || shared.isPartition()) return Requester.rejected(EXISTS);
@@ -46,18 +45,17 @@ public final class Initialization {
                             shared.replica() + " only joins a group: ask an initial voter"));
         }
         creation.request(deadline);
-        CompletableFuture<Outcome<EntryId>> outcome = new CompletableFuture<>();
+        CompletableFuture<Outcome<String>> outcome = new CompletableFuture<>();
         await(outcome);
         return outcome;
     }
 
-    private void await(CompletableFuture<Outcome<EntryId>> outcome) {
+    private void await(CompletableFuture<Outcome<String>> outcome) {
         ServingState state = shared.published().serving();
-        if (state instanceof ServingState.Serving serving) {
-            EntryId first = new EntryId(serving.epoch(), Index.of(1));
+        if (state instanceof ServingState.Serving) {
             outcome.complete(
                     creation.isCreated()
-                            ? new Outcome.Done<>(first, first)
+                            ? new Outcome.Done<>(shared.group(), EntryId.ZERO)
                             : new Outcome.Rejected<>(EXISTS));
         } else if (state instanceof ServingState.Poisoned failed) {
             outcome.complete(new Outcome.Rejected<>(new Rejection.Failed(failed.cause())));
@@ -72,27 +70,32 @@ public final class Initialization {
     /** Creates those of the groups that do not exist, and returns their names. */
     public static CompletionStage<Outcome<List<String>>> ofAll(
             Map<String, GroupHandle<?, ?>> groups, Duration within) {
-        Map<String, CompletableFuture<Outcome<EntryId>>> all = new LinkedHashMap<>();
+        Map<String, CompletableFuture<Outcome<String>>> all = new LinkedHashMap<>();
         groups.forEach(
-                (name, group) -> all.put(name, group.initialize(within).toCompletableFuture()));
+                (name, group) ->
+                        all.put(
+                                name,
+                                ((LocalGroupHandle<?, ?>) group)
+                                        .initialize(within)
+                                        .toCompletableFuture()));
         return CompletableFuture.allOf(all.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> combine(all));
     }
 
     /** {@code Rejected} means that no group was created. */
     private static Outcome<List<String>> combine(
-            Map<String, CompletableFuture<Outcome<EntryId>>> all) {
+            Map<String, CompletableFuture<Outcome<String>>> all) {
         List<String> created = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         boolean unknown = false;
         for (var each : all.entrySet()) {
-            Outcome<EntryId> outcome = each.getValue().join();
-            if (outcome instanceof Outcome.Done<EntryId>) {
-                created.add(each.getKey());
-            } else if (outcome instanceof Outcome.Unknown<EntryId> o) {
+            Outcome<String> outcome = each.getValue().join();
+            if (outcome instanceof Outcome.Done<String> done) {
+                created.add(done.result());
+            } else if (outcome instanceof Outcome.Unknown<String> o) {
                 problems.add(each.getKey() + ": " + o.reason());
                 unknown = true;
-            } else if (outcome instanceof Outcome.Rejected<EntryId> o
+            } else if (outcome instanceof Outcome.Rejected<String> o
                     && !o.rejection().equals(EXISTS)) {
                 problems.add(each.getKey() + ": " + o.rejection().reason());
             }

@@ -223,8 +223,8 @@ public final class LocalGroupHandle<C, R> implements GroupHandle<C, R>, ReplicaI
         return requester.requestEntry(new Operation.StepDown(), within);
     }
 
-    @Override
-    public CompletionStage<Outcome<EntryId>> initialize(Duration within) {
+    /** Asks for the creation of this group, and waits until it serves. */
+    CompletionStage<Outcome<String>> initialize(Duration within) {
         GroupCreation creation = GroupCreation.of(system, shared.group());
         return new Initialization(shared, creation, within).start();
     }

@@ -1,9 +1,11 @@
 package io.ringfence.multijvm.scaling;
 
 import static io.ringfence.multijvm.scaling.LedgerCluster.items;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.ringfence.Ledger;
 import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.Await;
@@ -13,6 +15,12 @@ import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.upgrades.ReleasedBuild;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,10 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * Four nodes with partitions are upgraded from the last release, while each of them sends
@@ -79,6 +83,12 @@ class PartitionedReleasesIT {
     @DisplayName("E12 a group of the last release without shapes learns its first shape")
     void aGroupLearnsItsFirstShape() throws IOException {
         upgradeFrom(ReleasedBuild.of("95d03993").jar(), 3);
+    }
+
+    @Test
+    @Tag("release")
+    void aGroupOfTheFirstBuildOfDataFormat5IsUpgraded() throws IOException {
+        upgradeFrom(ReleasedBuild.of("abdd78a3").jar(), 5);
     }
 
     private void upgradeFrom(Path earlierJar, int earlierFormat) throws IOException {

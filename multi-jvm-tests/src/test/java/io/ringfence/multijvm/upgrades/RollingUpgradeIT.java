@@ -18,6 +18,11 @@ import io.ringfence.multijvm.harness.load.Attempt;
 import io.ringfence.multijvm.harness.load.SessionLoad;
 import io.ringfence.multijvm.harness.load.Tally;
 import io.ringfence.multijvm.harness.load.WriteLoad;
+
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,9 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** Nodes of the release and of the current build in one cluster. */
 class RollingUpgradeIT {
@@ -70,6 +72,12 @@ class RollingUpgradeIT {
     @DisplayName("a rolling upgrade also works from the last release without membership changes")
     void aRollingUpgradeWorksFromAnOlderRelease() throws IOException {
         upgradeFrom(ReleasedBuild.of(BEFORE_MEMBERS));
+    }
+
+    @Test
+    @Tag("release")
+    void aRollingUpgradeWorksFromTheFirstBuildOfDataFormat5() throws IOException {
+        upgradeFrom(ReleasedBuild.of("abdd78a3"));
     }
 
     private static void upgradeFrom(ReleasedBuild released) {

@@ -5,23 +5,27 @@ import static io.ringfence.app.command.support.Table.number;
 import static io.ringfence.app.command.support.Table.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 @Command(name = "status", description = "Shows every replica of the group, as one node knows it.")
 public final class StatusCommand extends ClientCommand {
@@ -98,9 +102,14 @@ public final class StatusCommand extends ClientCommand {
         long epoch = leaderEpoch(replicas);
         for (JsonNode r : replicas) table.row(cells(r, commit, epoch));
         List<String> lines = new ArrayList<>(table.lines());
+        Map<String, StringJoiner> remarks = new LinkedHashMap<>();
         for (JsonNode r : replicas) {
-            remarks(r, true).forEach(each -> lines.add(r.path("replica").asText() + ": " + each));
+            for (String each : remarks(r, true)) {
+                remarks.computeIfAbsent(each, any -> new StringJoiner(", "))
+                        .add(r.path("replica").asText());
+            }
         }
+        remarks.forEach((remark, names) -> lines.add(names + ": " + remark));
         for (JsonNode node : cluster.path("strangers")) lines.add(Table.plain(node.asText()));
         return lines;
     }

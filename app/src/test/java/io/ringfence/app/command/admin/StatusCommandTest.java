@@ -3,12 +3,15 @@ package io.ringfence.app.command.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {
     @Test
@@ -118,6 +121,14 @@ class StatusCommandTest {
                         "warning: r1 has used 52 % of its heap (52 of 100 MiB). Above 70 MiB the"
                             + " group rejects commands that add data: delete data, or raise -Xmx");
         assertThat(remarks("{'replica': 'r1', 'heap': {'level': 0, 'warning': null}}")).isEmpty();
+    }
+
+    @Test
+    void replicasWithTheSameRemarkShareALine() throws Exception {
+        String waiting = "{'replica': '%s', 'serving': {'reason': 'not initialized'}}";
+        assertThat(remarks(waiting.formatted("r1") + "," + waiting.formatted("r2")))
+                .containsOnlyOnce("r1, r2: not initialized")
+                .doesNotContain("r2: not initialized");
     }
 
     @Test

@@ -66,7 +66,8 @@ public abstract class CurrentGroup<C, R> implements OperatedGroup<C, R> {
         GroupHandle<C, R> handle = handle();
         if (!rejectsWhileJoining || handle.equals(joined.orElse(null))) return handle;
         if (!(handle.serving() instanceof ServingState.Serving)) {
-            throw new Refusal(Problem.notServing("the node is joining its cluster: " + whyDown()));
+            throw new Refusal(
+                    Problem.notServing("the node has not met a leader yet: " + whyDown()));
         }
         joined = Optional.of(handle);
         return handle;
