@@ -2,6 +2,7 @@ package io.ringfence.app;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.internal.store.EntityBackup;
@@ -26,6 +27,8 @@ import io.ringfence.persistence.journal.StoreRecord;
 import io.ringfence.persistence.snapshot.ChunksFinding.Verdict;
 import io.ringfence.persistence.snapshot.ReplicaRows;
 import io.ringfence.persistence.snapshot.SnapshotRecords;
+import io.ringfence.persistence.timeline.Acknowledgements;
+import io.ringfence.persistence.timeline.GuardedLock;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.GroupId;
@@ -38,7 +41,10 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.GroupRecovery;
+import io.ringfence.protocol.replica.LostWrites;
+import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
+
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,10 +68,14 @@ import java.util.stream.Stream;
  * Its replicas are loaded one at a time, so that a small heap is enough.
  */
 public final class StoppedNode implements AutoCloseable {
+    /** The nonce of a quarantine that is only shown, so that findings stay comparable. */
+    private static final String UNWRITTEN = "unwritten";
+
     private final Hold hold;
     private final Database database;
     private final GroupReplica id;
     private final Config config;
+    private final Optional<GuardedLock> guarded;
     private Optional<Loaded> loaded = Optional.empty();
 
     private record Loaded(String group, StoppedReplica replica) {}
@@ -99,6 +109,13 @@ public final class StoppedNode implements AutoCloseable {
         this.database = database;
         this.id = id;
         this.config = config;
+        Path directory = hold.directory().path();
+        this.guarded =
+                hold.lock()
+                        .map(
+                                lock ->
+                                        new GuardedLock(
+                                                lock, database, new Acknowledgements(directory)));
     }
 
     /**
@@ -336,19 +353,44 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * The state of this node's replica of a group.
+     * The state of this node's replica of a group. It is quarantined if its database may have lost
+     * writes, as it would be at the node's start.
      *
      * @throws StartupException when its journal cannot be read
      */
     public ReplicaState state(String group) {
         try {
-            return replica(group).state();
+            ReplicaState stored = replica(group).state();
+            return ReplicaRules.fold(stored, quarantine(group, stored, UNWRITTEN));
         } catch (CompletionException e) {
             throw new StartupException(
                     "the journal of replica %s cannot be read: %s. If it is damaged: %s"
                             .formatted(id.replica(), e.getCause().getMessage(), emptying(group)),
                     e);
         }
+    }
+
+    private List<Event> quarantine(String group, ReplicaState stored, String nonce) {
+        return guarded.flatMap(lock -> lock.loss(persistenceId(group), stored))
+                .map(loss -> LostWrites.on(stored, loss, nonce).events())
+                .orElse(List.of());
+    }
+
+    /** Loads a replica, whose journal is about to differ from what the node has recorded. */
+    private StoppedReplica rewritten(String group) {
+        StoppedReplica replica = replica(group);
+        List<Event> events = quarantine(group, replica.state(), UUID.randomUUID().toString());
+        replica.write(state -> events);
+        release(group);
+        return replica;
+    }
+
+    private void release(String group) {
+        guarded.ifPresent(lock -> lock.guard(persistenceId(group)).release());
+    }
+
+    private String persistenceId(String group) {
+        return Journal.persistenceId(group, id.replica());
     }
 
     /** Why no snapshot can restore the state machine; empty if one can, or none is needed. */
@@ -405,7 +447,7 @@ public final class StoppedNode implements AutoCloseable {
      */
     public void foundAnew(String group, boolean quarantined) {
         String nonce = UUID.randomUUID().toString();
-        replica(group).tell(new Local.FoundAnew(nonce, quarantined, System.currentTimeMillis()));
+        rewritten(group).tell(new Local.FoundAnew(nonce, quarantined, System.currentTimeMillis()));
     }
 
     /**
@@ -414,7 +456,7 @@ public final class StoppedNode implements AutoCloseable {
      * @throws CompletionException when it is unknown whether they were written
      */
     public void write(String group, Function<ReplicaState, List<Event>> rule) {
-        replica(group).write(rule);
+        rewritten(group).write(rule);
     }
 
     /**
@@ -425,6 +467,7 @@ public final class StoppedNode implements AutoCloseable {
     public void empty(String group) {
         unload();
         EntityDirectory.of(hold.directory().path(), group).delete();
+        release(group);
         new ReplicaRows(database).delete(Journal.persistenceId(group, id.replica()), ownership());
     }
 
@@ -502,6 +545,7 @@ public final class StoppedNode implements AutoCloseable {
 
     private void install(BackupHeader stored) {
         String nonce = UUID.randomUUID().toString();
+        release(stored.group());
         replica(stored.group())
                 .tell(new Local.RestoreBackup(nonce, stored.founding(), stored.snapshot()));
     }

@@ -3,6 +3,7 @@ package io.ringfence.persistence;
 import static io.ringfence.persistence.NoteSystem.GROUP;
 import static io.ringfence.persistence.NoteSystem.R1;
 import static io.ringfence.persistence.NoteSystem.R2;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorRef;
@@ -19,13 +20,27 @@ import akka.persistence.PersistentEnvelope;
 import akka.persistence.PersistentRepr;
 import akka.persistence.journal.Tagged;
 import akka.testkit.TestProbe;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+
 import io.ringfence.persistence.journal.JournalInsert;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.replica.Event;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.CollectionConverters;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -35,15 +50,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import scala.concurrent.duration.FiniteDuration;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** Compares the journal with the plugin's on one database: their rows must be identical. */
 class ReplicaJournalTest {
@@ -154,8 +160,9 @@ class ReplicaJournalTest {
         for (String journal : List.of(PLUGIN, OURS)) {
             empty();
             written(events(1, 3));
-            written(events(6, 9));
-            written(List.of(event(R3, 2, "of another replica"), event(R3, 3, "likewise")));
+            writtenByThePlugin(events(6, 9));
+            writtenByThePlugin(
+                    List.of(event(R3, 2, "of another replica"), event(R3, 3, "likewise")));
             delete(journal, Math.min(upTo, 2));
             delete(journal, upTo);
             both.add(rows());
@@ -186,7 +193,7 @@ class ReplicaJournalTest {
 
     @Test
     void aPersistIsAtomic() throws Exception {
-        written(events(3, 3));
+        writtenByThePlugin(events(3, 3));
         List<Object> answers = write(OURS, events(1, 4));
         assertThat(answers).hasSize(4).hasOnlyElementsOfType(WriteMessageFailure.class);
         assertThat(((WriteMessageFailure) answers.get(0)).cause())
@@ -209,6 +216,20 @@ class ReplicaJournalTest {
     }
 
     @Test
+    void aNewSessionWritesNothingAfterAnEventThatItsServerLacks() throws Exception {
+        written(events(1, 2));
+        SharedServer.run(database, "DELETE FROM event_journal WHERE sequence_number = 2");
+        assertThat(SharedServer.rows(database, END_OUR_SESSION)).containsOnly("t");
+
+        Eventually.until(
+                "the gap is noticed",
+                () ->
+                        write(OURS, events(3, 3)).get(0) instanceof WriteMessageFailure failure
+                                && failure.cause().getMessage().contains("has lost event 2"));
+        assertThat(rows()).hasSize(1);
+    }
+
+    @Test
     void concurrentWritesOfReplicasShareOneTransaction() throws Exception {
         assertThat(writtenTogether(R1, R2, R3)).containsOnly(WriteMessageSuccess.class);
         assertThat(SharedServer.rows(database, TRANSACTIONS)).containsExactly("1", "3");
@@ -216,7 +237,7 @@ class ReplicaJournalTest {
 
     @Test
     void aRejectedRowFailsOnlyItsOwnReplica() throws Exception {
-        written(events(2, 2));
+        written(events(1, 1));
         assertThat(writtenTogether(R2, R1, R3))
                 .containsExactly(
                         WriteMessageSuccess.class,
@@ -269,7 +290,7 @@ class ReplicaJournalTest {
         }
     }
 
-    /** The outcome of each replica's second event, when those events are queued together. */
+    /** The outcome of each replica's first event, when those events are queued together. */
     private static List<Class<?>> writtenTogether(ReplicaId... replicas) throws Exception {
         String shared = Journal.pluginIn(system.settings().config(), "another", R1).orElseThrow();
         List<TestProbe> writers = new ArrayList<>();
@@ -283,7 +304,7 @@ class ReplicaJournalTest {
                     "the journal waits", () -> SharedServer.rows(database, WAITS).size() > 0);
             for (ReplicaId replica : replicas) {
                 writers.add(new TestProbe(system));
-                write(shared, List.of(event(replica, 2, "next")), writers.get(writers.size() - 1));
+                write(shared, List.of(event(replica, 1, "next")), writers.get(writers.size() - 1));
             }
             holder.commit();
         }
@@ -333,6 +354,11 @@ class ReplicaJournalTest {
 
     private static void written(List<PersistentRepr> events) {
         assertThat(write(OURS, events)).hasOnlyElementsOfType(WriteMessageSuccess.class);
+    }
+
+    /** Such events may follow a gap. */
+    private static void writtenByThePlugin(List<PersistentRepr> events) {
+        assertThat(write(PLUGIN, events)).hasOnlyElementsOfType(WriteMessageSuccess.class);
     }
 
     /** The journal's response for each event, as the persisting actor would receive it. */

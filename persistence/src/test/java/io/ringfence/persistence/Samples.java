@@ -48,6 +48,7 @@ import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Session;
 import io.ringfence.protocol.session.Sessions;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -210,6 +211,7 @@ public final class Samples {
                         new Event.SetApart(FOUNDING.group(), THIRD, TERM));
         all.put("GroupFounded-anew", new Event.GroupFounded(ANEW));
         all.put("Quarantined-keeps", new Event.Quarantined("the group lost 1/11", true));
+        all.put("Quarantined-nonce", new Event.Quarantined("gone back", false, Optional.of("n2")));
         all.put(
                 "SetApart-anew",
                 new Event.SetApart(FOUNDING.group(), THIRD, TERM, EntryId.of(TERM.value(), 99)));

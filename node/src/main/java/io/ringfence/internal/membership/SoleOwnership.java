@@ -1,6 +1,8 @@
 package io.ringfence.internal.membership;
 
 import io.ringfence.persistence.Ownership;
+import io.ringfence.persistence.timeline.JournalGuard;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +11,7 @@ import java.util.concurrent.CompletionStage;
  * Wraps the ownership of a replica's data, and also withholds the replica's responses while another
  * node may run the same replica from a copy ({@link DuplicateReplicaActor}). Thread-safe.
  */
-public final class SoleOwnership implements Ownership {
+public final class SoleOwnership implements Ownership, JournalGuard.Source {
     private volatile Ownership dataOwnership;
     private final List<Runnable> waiting = new ArrayList<>();
     private volatile boolean sole;
@@ -52,6 +54,11 @@ public final class SoleOwnership implements Ownership {
     synchronized void markDuplicate() {
         sole = false;
         waiting.clear();
+    }
+
+    @Override
+    public JournalGuard guard(String persistenceId) {
+        return JournalGuard.of(dataOwnership, persistenceId);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ringfence.internal.partition;
 
 import akka.actor.CoordinatedShutdown;
+
 import io.ringfence.Registration;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
@@ -14,6 +15,7 @@ import io.ringfence.internal.message.MembersFormat;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.snapshot.ReplicaRows;
+import io.ringfence.persistence.timeline.JournalGuard;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
@@ -24,6 +26,10 @@ import io.ringfence.protocol.partition.HostingRules.Held;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.RecoveryRules;
 import io.ringfence.protocol.partition.Row;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,8 +47,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts, stops and deletes the replicas of this node, as {@link HostingRules} decides. Only {@link
@@ -241,6 +245,7 @@ final class LocalReplicas<C, R> {
         scanAt = Optional.of(Deadline.after(RESCAN));
         // The files go first, because only rows are found again after a crash.
         EntityDirectory.of(host.directory(), host.nameOf(p)).delete();
+        JournalGuard.of(ownership.get(), persistenceId(p)).release();
         rows.delete(persistenceId(p), ownership.get());
         held[p] = Held.NOTHING;
         NodeHeap.of(host.system()).freed();

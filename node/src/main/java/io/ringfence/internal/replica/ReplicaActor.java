@@ -53,6 +53,7 @@ import io.ringfence.internal.metrics.ReplicaMetrics;
 import io.ringfence.internal.state.SnapshotSegments;
 import io.ringfence.persistence.Retention;
 import io.ringfence.persistence.journal.Compression;
+import io.ringfence.persistence.timeline.JournalGuard;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Failure;
 import io.ringfence.protocol.Follower;
@@ -64,6 +65,7 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Event;
+import io.ringfence.protocol.replica.LostWrites;
 import io.ringfence.protocol.replica.ReplicaClock;
 import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaLines;
@@ -92,6 +94,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private final Inbox inbox;
     private final GroupContext shared;
     private final Storage storage;
+    private final JournalGuard guard;
     private final Siblings siblings;
     private final ReplicaRules rules;
     private final StateMachine<?, ?, ?> stateMachine;
@@ -143,6 +146,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         this.shared = shared;
         this.written = ReplicaState.blank(shared.replica());
         this.storage = storage;
+        this.guard = JournalGuard.of(storage.ownership(), storage.persistenceId());
         this.siblings = siblings;
         this.stateMachine = machine.stateMachine();
         this.changes = machine.changes();
@@ -234,7 +238,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     public CommandHandler<ReplicaMessage, Event, ReplicaState> commandHandler() {
         return newCommandHandlerBuilder()
                 .forAnyState()
-                .onCommand(Initialize.class, (s, m) -> decide(s, m.start()))
+                .onCommand(Initialize.class, this::onInitialize)
                 .onCommand(Deliver.class, (s, m) -> onDeliver(s, List.of(m)))
                 .onCommand(DeliverAll.class, (s, m) -> onDeliver(s, m.messages()))
                 .onCommand(DeliverChunk.class, (s, m) -> decide(s, m.snapshotChunkMessage()))
@@ -252,6 +256,12 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .onCommand(Wake.class, (s, m) -> onWake(s))
                 .onCommand(GetView.class, this::onCheck)
                 .build();
+    }
+
+    private Effect<Event, ReplicaState> onInitialize(ReplicaState state, Initialize m) {
+        Optional<String> loss = guard.loss(state, lastSequenceNumber(context));
+        if (loss.isEmpty()) return decide(state, m.start());
+        return carryOut(LostWrites.on(state, loss.get(), m.start().nonce()), Optional.empty());
     }
 
     /** All messages are from one leader, and share a single write. */
@@ -418,7 +428,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         Response measured =
                 heap.addTo(own, applier.isRestoring() ? written.snapshot() : Optional.empty());
         Response timed = clock.addTo(measured, shared.clock().moment());
-        storage.ownership().prove(() -> to.tell(new LeaderMessage.Answered(timed)));
+        Runnable send = () -> to.tell(new LeaderMessage.Answered(timed));
+        storage.ownership().prove(guard.recording(written, lastSequenceNumber(context), send));
     }
 
     private void publish(ReplicaState state) {
@@ -519,8 +530,9 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
         if (state.snapshot().isEmpty()) heap.restored(state);
         publish(state);
         context.getLog().info("recovered: {}", ReplicaLines.replica(state, volatileState));
-        // Responses carry the incarnation, so the inbox stays closed until there is one.
-        if (state.incarnation().isEmpty()) {
+        // Responses carry the incarnation, so the inbox stays closed until there is the right one.
+        if (guard.loss(state, lastSequenceNumber(context)).isPresent()
+                || state.incarnation().isEmpty()) {
             context.getSelf().tell(new Initialize(new Local.Start(UUID.randomUUID().toString())));
         } else {
             inbox.open();

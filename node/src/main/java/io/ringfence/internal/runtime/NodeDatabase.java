@@ -8,8 +8,11 @@ import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.SessionLock;
+import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.journal.StoreIdentity;
 import io.ringfence.persistence.journal.StoreRecord;
+import io.ringfence.persistence.timeline.Acknowledgements;
+import io.ringfence.persistence.timeline.GuardedLock;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,7 @@ public final class NodeDatabase implements AutoCloseable {
     private final Config config;
     private final StoreRecord store;
     private Optional<SessionLock> lock = Optional.empty();
+    private Optional<Acknowledgements> marks = Optional.empty();
     private Optional<EmbeddedPostgres> embedded = Optional.empty();
 
     public NodeDatabase(DataDirectory directory, Optional<Database> external, Config config) {
@@ -39,9 +43,11 @@ public final class NodeDatabase implements AutoCloseable {
 
     /**
      * Returns the current database. Starts the embedded server if necessary, and rotates its log.
-     * Called every second while the node runs. Blocks.
+     * For an external one, records what was acknowledged. Called every second while the node runs.
+     * Blocks.
      */
     synchronized Database running() throws InterruptedException {
+        marks.ifPresent(Acknowledgements::flush);
         if (external.isPresent()) return external.get();
         if (embedded.filter(EmbeddedPostgres::alive).isEmpty()) {
             if (embedded.isPresent()) LOG.warn("PostgreSQL has ended; starting it again");
@@ -78,7 +84,14 @@ public final class NodeDatabase implements AutoCloseable {
                             SessionLock.take(
                                     external.get(), settings, place.groups(), place.replica()));
         }
-        return lock.get();
+        if (marks.isEmpty()) marks = Optional.of(new Acknowledgements(directory.path()));
+        try {
+            return new GuardedLock(lock.get(), external.get(), marks.get());
+        } catch (StartupException e) {
+            // A standby grants the lock too, and the next attempt may reach the primary.
+            lock.get().close();
+            throw e;
+        }
     }
 
     /** Records the store in the data directory, after its tables were prepared. */
@@ -90,6 +103,7 @@ public final class NodeDatabase implements AutoCloseable {
     @Override
     public synchronized void close() {
         lock.ifPresent(SessionLock::close);
+        marks.ifPresent(Acknowledgements::close);
         embedded.ifPresent(EmbeddedPostgres::stop);
     }
 }

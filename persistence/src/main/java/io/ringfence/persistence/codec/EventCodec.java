@@ -9,6 +9,7 @@ import static io.ringfence.persistence.codec.ValueCodec.leader;
 import static io.ringfence.persistence.codec.ValueCodec.proto;
 import static io.ringfence.persistence.codec.ValueCodec.term;
 import static io.ringfence.persistence.codec.ValueCodec.text;
+
 import static java.util.Map.entry;
 
 import io.ringfence.persistence.CorruptRecord;
@@ -16,7 +17,9 @@ import io.ringfence.persistence.proto.Proto;
 import io.ringfence.persistence.proto.Proto.EventRecord;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.replica.Event;
+
 import java.util.Map;
+import java.util.Optional;
 
 /** Encodes events as checksummed journal rows. {@link FormatVersion} explains the versions. */
 public final class EventCodec {
@@ -93,6 +96,7 @@ public final class EventCodec {
         } else if (event instanceof Event.Quarantined e) {
             record.getQuarantinedBuilder().setReason(e.reason());
             if (e.keeps()) record.getQuarantinedBuilder().setKeeps(true);
+            e.nonce().ifPresent(record.getQuarantinedBuilder()::setNonce);
         } else if (event instanceof Event.RebuildStarted e) {
             record.getCureStartedBuilder().setFounding(proto(e.founding()));
         } else if (event instanceof Event.Joined e) {
@@ -171,7 +175,10 @@ public final class EventCodec {
     }
 
     private static Event quarantined(Proto.Quarantined p) {
-        return new Event.Quarantined(text(p.hasReason(), p.getReason(), "reason"), p.getKeeps());
+        return new Event.Quarantined(
+                text(p.hasReason(), p.getReason(), "reason"),
+                p.getKeeps(),
+                Optional.of(p.getNonce()).filter(nonce -> !nonce.isEmpty()));
     }
 
     private static Event cureStarted(Proto.CureStarted p) {

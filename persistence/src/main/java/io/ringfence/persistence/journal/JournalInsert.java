@@ -32,8 +32,10 @@ public final class JournalInsert {
     private static final int COLUMNS = 9;
 
     private final String[] statements = new String[ROWS_MAX];
+    private final JournalContinuity continuity;
 
     public JournalInsert(EventJournalTableConfiguration table) {
+        continuity = new JournalContinuity(table);
         EventJournalTableColumnNames names = table.columnNames();
         String columns =
                 Stream.of(
@@ -63,6 +65,7 @@ public final class JournalInsert {
     /** Returns when the server has confirmed that all rows are durable. */
     public void write(KeptConnection connection, List<Row> rows) throws SQLException {
         PreparedStatement insert = connection.prepared(statements[rows.size() - 1]);
+        continuity.require(insert, rows);
         int column = 0;
         for (Row row : rows) {
             PersistentRepr event = row.event();

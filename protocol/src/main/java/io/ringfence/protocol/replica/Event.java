@@ -11,6 +11,7 @@ import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Snapshot;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -42,10 +43,19 @@ public sealed interface Event {
      *
      * @param keeps whether its log has committed entries that the group lost, in which case no
      *     leader may make it drop the log
+     * @param nonce replaces that of the incarnation: see {@link LostWrites}
      */
-    record Quarantined(String reason, boolean keeps) implements Event {
+    record Quarantined(String reason, boolean keeps, Optional<String> nonce) implements Event {
+        public Quarantined(String reason, boolean keeps) {
+            this(reason, keeps, Optional.empty());
+        }
+
         public Quarantined(String reason) {
             this(reason, false);
+        }
+
+        Incarnation successorOf(Incarnation before) {
+            return new Incarnation(nonce.orElse(before.nonce()), before.generation()).next();
         }
     }
 

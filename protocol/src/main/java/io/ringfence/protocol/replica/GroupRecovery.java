@@ -10,6 +10,7 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,9 @@ public final class GroupRecovery {
                     "it is already the recovery source, with its log up to " + s.log().lastId());
         }
         if (s.standing().isVoter()) return Optional.empty();
+        if (s.founding().isEmpty()) {
+            return Optional.of("its database has gone back to before its group was bootstrapped");
+        }
         boolean rebuilding = s.recovery().started();
         if (quarantined && s.recovery().quarantine().isPresent() && !rebuilding) {
             return Optional.empty();

@@ -18,6 +18,7 @@ import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.LogSummary;
 import io.soabase.recordbuilder.core.RecordBuilder;
+
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -202,7 +203,7 @@ public record ReplicaState(
         if (event instanceof Event.EntriesAppended e) return append(e);
         if (event instanceof Event.Quarantined e) {
             return ReplicaStateBuilder.builder(this)
-                    .incarnation(incarnation.map(Incarnation::next))
+                    .incarnation(incarnation.map(e::successorOf))
                     .admitted(Optional.empty())
                     .recovery(new Recovery(Optional.of(e.reason()), false, e.keeps()))
                     .build();

@@ -1,0 +1,175 @@
+package io.ringfence.persistence.timeline;
+
+import io.ringfence.persistence.ChunkFailure;
+import io.ringfence.persistence.Database;
+import io.ringfence.persistence.Ownership;
+import io.ringfence.persistence.SessionLock;
+import io.ringfence.persistence.StartupException;
+import io.ringfence.persistence.journal.StoreIdentity;
+import io.ringfence.persistence.snapshot.ChunkConnections;
+import io.ringfence.protocol.replica.ReplicaState;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The lock on a node's replicas, with the timeline of its session, which never changes. The
+ * database also keeps a stamp of each replica's timeline, for a node with a new data directory.
+ */
+public final class GuardedLock
+        implements Ownership, ChunkConnections.LockSession, JournalGuard.Source {
+    /** A stamp is a row among the claims, so that earlier releases can still open the tables. */
+    private static final String STAMP_PREFIX = "timeline|";
+
+    private static final String STAMPS =
+            "SELECT persistence_id, claim FROM ringfence_chunk_claim WHERE persistence_id LIKE '"
+                    + STAMP_PREFIX
+                    + "%'";
+    private static final String STAMP =
+            "INSERT INTO ringfence_chunk_claim VALUES (?, ?) ON CONFLICT (persistence_id)"
+                    + " DO UPDATE SET claim = excluded.claim";
+    private static final String HAS_STAMPS =
+            "SELECT FROM pg_class WHERE oid = to_regclass('ringfence_chunk_claim')";
+
+    private static final String LAST_EVENT =
+            """
+            SELECT greatest(0,
+                (SELECT max(sequence_number) FROM event_journal WHERE persistence_id = ?),
+                (SELECT max(sequence_number) FROM snapshot WHERE persistence_id = ?))
+            """;
+
+    private final SessionLock lock;
+    private final Acknowledgements marks;
+    private final String tables;
+    private final Timeline timeline;
+    private final Map<String, Long> stamps;
+
+    /**
+     * Reads the timeline of the tables as they are now. Blocks.
+     *
+     * @throws StartupException if the database does not respond
+     */
+    public GuardedLock(SessionLock lock, Database database, Acknowledgements marks) {
+        this.lock = lock;
+        this.marks = marks;
+        this.tables = StoreIdentity.of(database).tablesCreated().orElse("");
+        try {
+            this.timeline = lock.run("reading the timeline", Timeline::of);
+            this.stamps = lock.run("reading the timeline", GuardedLock::stamps);
+        } catch (ChunkFailure.Unavailable e) {
+            throw new StartupException(e.getMessage(), e);
+        }
+    }
+
+    private static Map<String, Long> stamps(Connection session) throws SQLException {
+        Map<String, Long> stamps = new ConcurrentHashMap<>();
+        try (Statement statement = session.createStatement()) {
+            if (!statement.executeQuery(HAS_STAMPS).next()) return stamps;
+            ResultSet row = statement.executeQuery(STAMPS);
+            while (row.next()) stamps.put(row.getString(1), row.getLong(2));
+            return stamps;
+        }
+    }
+
+    @Override
+    public void prove(Runnable then) {
+        lock.prove(then);
+    }
+
+    @Override
+    public CompletionStage<String> lost() {
+        return lock.lost();
+    }
+
+    @Override
+    public <T> T run(String doing, ChunkConnections.Work<T> work) {
+        return lock.run(doing, work);
+    }
+
+    @Override
+    public JournalGuard guard(String persistenceId) {
+        return new Guard(persistenceId);
+    }
+
+    /** Like {@link JournalGuard#loss}, for the state of a stopped replica. Blocks. */
+    public Optional<String> loss(String persistenceId, ReplicaState state) {
+        long event = lock.run("reading the journal", session -> lastEvent(session, persistenceId));
+        return guard(persistenceId).loss(state, event);
+    }
+
+    private static long lastEvent(Connection session, String persistenceId) throws SQLException {
+        try (PreparedStatement query = session.prepareStatement(LAST_EVENT)) {
+            query.setString(1, persistenceId);
+            query.setString(2, persistenceId);
+            ResultSet row = query.executeQuery();
+            row.next();
+            return row.getLong(1);
+        }
+    }
+
+    private final class Guard implements JournalGuard {
+        private final String id;
+        private volatile int replays;
+        private boolean stamped;
+
+        Guard(String id) {
+            this.id = id;
+        }
+
+        @Override
+        public synchronized Optional<String> loss(ReplicaState state, long event) {
+            replays++;
+            Optional<Mark> mark = marks.of(id).filter(found -> found.tables().equals(tables));
+            if (mark.isPresent()) return mark.get().loss(timeline, state, event);
+            boolean moved = stamps.containsKey(STAMP_PREFIX + id) && !hasStamp();
+            if (!moved || !Mark.isInGroup(state)) return Optional.empty();
+            return Optional.of(
+                    ("its database has changed to (%s), and its data directory has no record of"
+                                    + " what it had acknowledged")
+                            .formatted(timeline));
+        }
+
+        @Override
+        public Runnable recording(ReplicaState state, long event, Runnable send) {
+            if (!Mark.isInGroup(state)) return send;
+            int replay = replays;
+            String nonce = state.incarnation().orElseThrow().nonce();
+            return () -> {
+                if (record(replay, new Mark(tables, timeline, nonce, event, true))) send.run();
+            };
+        }
+
+        private synchronized boolean record(int replay, Mark mark) {
+            if (replay != replays) return false;
+            if (!stamped && !hasStamp()) lock.run("recording the timeline", this::stamp);
+            stamped = true;
+            return marks.advance(id, mark);
+        }
+
+        private boolean hasStamp() {
+            return Long.valueOf(timeline.digest()).equals(stamps.get(STAMP_PREFIX + id));
+        }
+
+        private int stamp(Connection session) throws SQLException {
+            try (PreparedStatement stamp = session.prepareStatement(STAMP)) {
+                stamp.setString(1, STAMP_PREFIX + id);
+                stamp.setLong(2, timeline.digest());
+                int rows = stamp.executeUpdate();
+                stamps.put(STAMP_PREFIX + id, timeline.digest());
+                return rows;
+            }
+        }
+
+        @Override
+        public void release() {
+            marks.replace(id, new Mark(tables, timeline, "", 0, false));
+        }
+    }
+}
