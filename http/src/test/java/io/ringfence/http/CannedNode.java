@@ -3,6 +3,7 @@ package io.ringfence.http;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+
 import io.ringfence.FailoverBound;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
@@ -14,6 +15,7 @@ import io.ringfence.internal.partition.NodeReport;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.Row;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -81,7 +84,7 @@ final class CannedNode implements AutoCloseable {
                         new TreeMap<>(),
                         new TreeMap<>(),
                         0);
-        PartitionsView view = new PartitionsView(table, reports, reports.keySet());
+        PartitionsView view = new PartitionsView(table, reports, reports.keySet(), Set.of());
         partitions =
                 Optional.of(
                         new PartitionsStatus(

@@ -2,6 +2,7 @@ package io.ringfence.internal.partition;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.javadsl.Adapter;
+
 import io.ringfence.GroupHandle;
 import io.ringfence.Readiness;
 import io.ringfence.Registration;
@@ -30,9 +31,12 @@ import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.ReadinessRules;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,8 +45,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The partitions of one group on one actor system. A thread of its own compares the placement table
@@ -151,7 +153,7 @@ public final class NodePartitions<C, R> {
 
     private void round() {
         logRollback();
-        presence.update();
+        presence.update(reports.all());
         table.refresh();
         Placement placement = table.newest();
         // Starting replicas would delay the join, which has a timeout.
@@ -173,14 +175,15 @@ public final class NodePartitions<C, R> {
 
     /** The nodes that are down, or run another release than this one. */
     private List<String> behind(Placement placement) {
-        Map<String, NodeReport> all = reports.all();
+        PartitionsView now = view();
         return placement.nodes().keySet().stream()
                 .filter(node -> !node.equals(host.here()))
                 .filter(
                         node ->
-                                !presence.up().contains(node)
-                                        || !all.containsKey(node)
-                                        || !release.equals(all.get(node).release()))
+                                now.report(node)
+                                        .map(NodeReport::release)
+                                        .filter(release::equals)
+                                        .isEmpty())
                 .toList();
     }
 
@@ -251,7 +254,7 @@ public final class NodePartitions<C, R> {
     }
 
     public PartitionsView view() {
-        return new PartitionsView(table.newest(), reports.all(), presence.up());
+        return presence.view(table.newest(), reports.all());
     }
 
     /** Empty unless this node runs a replica of the partition. */

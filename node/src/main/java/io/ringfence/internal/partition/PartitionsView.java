@@ -4,7 +4,10 @@ import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.ReadinessRules;
 import io.ringfence.protocol.partition.Room;
 import io.ringfence.protocol.partition.Row;
+
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,15 +20,28 @@ import java.util.stream.Stream;
 /**
  * The partitions as one node sees them.
  *
- * @param reports by node, also for nodes that are down
+ * @param reports the last of each node, also if its process has ended: see {@link #report}
  * @param up the nodes that are reachable
+ * @param outdated the nodes whose last report is from a process that no longer runs
  */
-public record PartitionsView(Placement table, Map<String, NodeReport> reports, Set<String> up) {
+public record PartitionsView(
+        Placement table, Map<String, NodeReport> reports, Set<String> up, Set<String> outdated) {
+    /** The report of the process that runs on a reachable node. */
+    public Optional<NodeReport> report(String node) {
+        return Optional.ofNullable(reports.get(node))
+                .filter(report -> up.contains(node) && !outdated.contains(node));
+    }
+
     /** The replica on a node that is reachable. */
     public Optional<NodeReport.Replica> replica(String node, int partition) {
-        return Optional.ofNullable(reports.get(node))
-                .filter(report -> up.contains(node))
-                .flatMap(report -> report.replica(partition));
+        return report(node).flatMap(report -> report.replica(partition));
+    }
+
+    /** This view without the reports of nodes that have not responded when they were asked. */
+    public PartitionsView withoutReportsOf(Collection<String> silent) {
+        Set<String> more = new HashSet<>(outdated);
+        more.addAll(silent);
+        return new PartitionsView(table, reports, up, more);
     }
 
     /** The node whose leader serves in the highest epoch. */
@@ -144,7 +160,7 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
 
     public Room room() {
         Map<String, Room.Heap> heaps = new TreeMap<>();
-        up.stream().filter(reports::containsKey).forEach(n -> heaps.put(n, reports.get(n).heap()));
+        up.forEach(node -> report(node).ifPresent(report -> heaps.put(node, report.heap())));
         return new Room(table, heaps);
     }
 
@@ -205,7 +221,7 @@ public record PartitionsView(Placement table, Map<String, NodeReport> reports, S
     public List<String> notQuiet(long pause) {
         return table.nodes().keySet().stream()
                 .filter(up::contains)
-                .filter(node -> !reports.containsKey(node) || reports.get(node).quietAt() != pause)
+                .filter(node -> report(node).filter(r -> r.quietAt() == pause).isEmpty())
                 .toList();
     }
 }

@@ -6,10 +6,13 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
+
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.membership.ReachabilityState;
+import io.ringfence.protocol.partition.Placement;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,6 +38,7 @@ final class Presence {
     private final Map<String, UniqueAddress> processes = new HashMap<>();
     private final Map<String, Deadline> unsteady = new HashMap<>();
     private final Map<String, Deadline> missed = new ConcurrentHashMap<>();
+    private final LiveProcesses live = new LiveProcesses();
     private volatile Set<String> up = Set.of();
     private Deadline calm = Deadline.after(Duration.ZERO);
 
@@ -44,12 +48,20 @@ final class Presence {
         this.role = role;
     }
 
-    void update() {
+    void update(Map<String, Reports.Signed> reports) {
         CurrentClusterState state = Cluster.get(system).state();
         Set<String> now = new HashSet<>();
+        Map<UniqueAddress, String> members = new HashMap<>();
+        Map<UniqueAddress, String> gone = new HashMap<>();
         for (Member member : state.getMembers()) {
-            if (!isUp(member, state)) continue;
+            if (!member.hasRole(role)) continue;
             String node = RingfenceConfig.replicaOf(member.getRoles()).orElseThrow().name();
+            if (ReachabilityState.of(system).isGone(member.address().toString())) {
+                gone.put(member.uniqueAddress(), node);
+                continue;
+            }
+            if (!isUp(member, state)) continue;
+            members.put(member.uniqueAddress(), node);
             now.add(node);
             boolean resumed =
                     member.uniqueAddress().equals(processes.put(node, member.uniqueAddress()));
@@ -57,21 +69,27 @@ final class Presence {
         }
         if (!now.containsAll(up)) calm = Deadline.after(STEADY);
         missed.keySet().removeAll(now);
+        live.update(members, gone, reports);
         up = Set.copyOf(now);
     }
 
     private boolean isUp(Member member, CurrentClusterState state) {
-        return member.hasRole(role)
-                && !table.verdict().isStranger(member)
+        return !table.verdict().isStranger(member)
                 && !table.verdict().isStarting(member)
                 && STAYING.contains(member.status())
-                && !state.getUnreachable().contains(member)
-                && !ReachabilityState.of(system).isGone(member.address().toString());
+                && !state.getUnreachable().contains(member);
     }
 
     /** Thread-safe. */
     Set<String> up() {
         return up;
+    }
+
+    /** Thread-safe. */
+    PartitionsView view(Placement placement, Map<String, Reports.Signed> signed) {
+        Map<String, NodeReport> reports = new HashMap<>();
+        signed.forEach((node, each) -> reports.put(node, each.report()));
+        return new PartitionsView(placement, reports, up, live.outdated(signed));
     }
 
     /** Whether the node has been missed for long. Thread-safe. */

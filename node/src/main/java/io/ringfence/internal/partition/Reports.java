@@ -7,6 +7,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.UniqueAddress;
 import akka.cluster.ddata.Key;
 import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.LWWRegisterKey;
@@ -14,21 +15,25 @@ import akka.cluster.ddata.Replicator;
 import akka.cluster.ddata.ReplicatorSettings;
 import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.typed.Cluster;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.protocol.identity.GroupIdentity;
+
+import scala.concurrent.duration.FiniteDuration;
+
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import scala.concurrent.duration.FiniteDuration;
 
 /** The reports of all nodes, in Akka Distributed Data. Each node writes one register. */
 final class Reports {
@@ -43,15 +48,18 @@ final class Reports {
     /** The field of a report that has the identity of its node's placement table. */
     private static final String IDENTITY = "identity";
 
+    /** A report, and the process that has written it. */
+    record Signed(UniqueAddress process, NodeReport report) {}
+
     private final String here;
     private final ReplicaIdentity table;
     private final SelfUniqueAddress self;
     private final akka.actor.ActorRef replicator;
     private final akka.actor.ActorRef listener;
     private final Set<String> subscribed = new HashSet<>();
-    private final Map<String, NodeReport> all = new ConcurrentHashMap<>();
+    private final Map<String, Signed> all = new ConcurrentHashMap<>();
 
-    /** What the register of this node contains. After a restart that may be an old report. */
+    /** What the register of this node contains; empty unless this process has written it. */
     private volatile String stored = "";
 
     Reports(ActorSystem<?> system, String role, GroupContext table) {
@@ -80,20 +88,25 @@ final class Reports {
     /** A write that has timed out needs no reaction, because gossip spreads it. */
     private Behavior<Object> onMessage(Object message) throws JsonProcessingException {
         if (message instanceof Replicator.Changed<?> changed) {
-            String text = (String) ((LWWRegister<?>) changed.dataValue()).getValue();
-            if (changed.key().id().equals(here)) stored = text;
-            else onReport(changed.key().id(), JSON.readTree(text));
+            LWWRegister<?> register = (LWWRegister<?>) changed.dataValue();
+            String node = changed.key().id();
+            String text = (String) register.getValue();
+            UniqueAddress process = register.updatedBy();
+            if (node.equals(here)) stored = process.equals(self.uniqueAddress()) ? text : "";
+            else onReport(node, process, JSON.readTree(text));
         }
         return Behaviors.same();
     }
 
     /** A node of another group may have the name of one of this group. */
-    private void onReport(String node, JsonNode report) throws JsonProcessingException {
+    private void onReport(String node, UniqueAddress process, JsonNode report)
+            throws JsonProcessingException {
         boolean stranger =
                 report.has(IDENTITY)
                         && GroupIdentity.parse(report.get(IDENTITY).asText())
                                 .isStrangerTo(identity());
-        if (!stranger) all.put(node, JSON.treeToValue(report, NodeReport.class));
+        if (stranger) return;
+        all.put(node, new Signed(process, JSON.treeToValue(report, NodeReport.class)));
     }
 
     private GroupIdentity identity() {
@@ -113,7 +126,7 @@ final class Reports {
      * @param urgent whether it is sent to all nodes at once, instead of by gossip
      */
     void publish(NodeReport own, boolean urgent) {
-        all.put(here, own);
+        all.put(here, new Signed(self.uniqueAddress(), own));
         String text =
                 JSON.<ObjectNode>valueToTree(own).put(IDENTITY, identity().toString()).toString();
         if (text.equals(stored)) return;
@@ -133,7 +146,7 @@ final class Reports {
     }
 
     /** By node, also for nodes that are down. Thread-safe. */
-    Map<String, NodeReport> all() {
+    Map<String, Signed> all() {
         return Map.copyOf(all);
     }
 }

@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.typed.Cluster;
+
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.internal.client.Asks;
 import io.ringfence.internal.context.GroupContext;
@@ -21,6 +22,7 @@ import io.ringfence.internal.message.StatusMessage.Report;
 import io.ringfence.internal.message.StatusMessage.ReportAll;
 import io.ringfence.internal.message.StatusMessage.Reported;
 import io.ringfence.protocol.ReplicaId;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,7 +142,10 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
         m.status().ifPresent(status -> remember(m.replica(), status));
         Round round = rounds.get(m.round());
         round.missing().remove(m.replica());
-        if (m.status().isEmpty()) markUnreachable(m.replica());
+        // A replica that has no status yet is in another process than the one that is remembered.
+        if (m.status().filter(status -> status.ageMillis() >= 0).isEmpty()) {
+            markUnreachable(m.replica());
+        }
         if (round.missing().isEmpty()) {
             rounds.remove(m.round());
             List<ReplicaStatus> all = new ArrayList<>();

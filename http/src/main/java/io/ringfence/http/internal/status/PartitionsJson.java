@@ -7,6 +7,7 @@ import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.Room;
 import io.ringfence.protocol.partition.Row;
+
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -76,7 +77,7 @@ public record PartitionsJson(String group, PartitionsView view) {
 
     private JsonObject node(String node) {
         Placement.Host host = view.table().nodes().get(node);
-        Optional<NodeReport> report = Optional.ofNullable(view.reports().get(node));
+        Optional<NodeReport> report = view.report(node);
         return JsonObject.with("node", node)
                 .and("zone", host.zone())
                 .and("reachable", view.up().contains(node))

@@ -13,6 +13,7 @@ import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.effects.Freeze;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -60,11 +61,19 @@ public record PartitionsStatus(
                         (all, own) ->
                                 new PartitionsStatus(
                                         own.get(0).group(),
-                                        node.view(),
+                                        node.view().withoutReportsOf(silent(own)),
                                         all,
                                         own,
                                         table.serving(),
                                         StatusRoutes.strangers(table)));
+    }
+
+    /** A process that hangs, or has just been killed, is still reachable for Akka. */
+    private static List<String> silent(List<ReplicaStatus> table) {
+        return table.stream()
+                .filter(each -> !each.reachable())
+                .map(ReplicaStatus::replica)
+                .toList();
     }
 
     public JsonObject health() {

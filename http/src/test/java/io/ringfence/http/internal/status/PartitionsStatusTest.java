@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.PartitionStatus;
@@ -18,6 +19,10 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.Row;
+
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +30,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.assertj.core.api.InstanceOfAssertFactories;
-import org.junit.jupiter.api.Test;
 
 /** What the status of a group says about its partitions. */
 class PartitionsStatusTest {
@@ -157,7 +160,7 @@ class PartitionsStatusTest {
                 new Placement(1, hosts, List.of(row), new TreeMap<>(), new TreeMap<>(), 0);
         return new PartitionsStatus(
                         "g",
-                        new PartitionsView(placement, reports, reports.keySet()),
+                        new PartitionsView(placement, reports, reports.keySet(), Set.of()),
                         List.of(partition(0, leader)),
                         List.of(LEADER),
                         LEADER.serving(),
@@ -173,7 +176,7 @@ class PartitionsStatusTest {
                 new Placement(1, hosts, List.of(row), new TreeMap<>(), new TreeMap<>(), 0);
         return new PartitionsStatus(
                         "g",
-                        new PartitionsView(placement, Map.of(), hosts.keySet()),
+                        new PartitionsView(placement, Map.of(), hosts.keySet(), Set.of()),
                         List.of(partition(0, LEADER)),
                         List.of(table),
                         new ServingState.NotServing("no quorum"),
@@ -228,7 +231,7 @@ class PartitionsStatusTest {
         PartitionsStatus status =
                 new PartitionsStatus(
                         "g",
-                        new PartitionsView(Placement.EMPTY, Map.of(), Set.of()),
+                        new PartitionsView(Placement.EMPTY, Map.of(), Set.of(), Set.of()),
                         List.of(
                                 partition(0, after("r2", 10, 3)),
                                 partition(1, after("r3", 20, 4)),
