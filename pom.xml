@@ -78,7 +78,6 @@
         <error-prone.version>2.42.0</error-prone.version>
         <record-builder.version>52</record-builder.version>
         <protobuf.version>4.32.1</protobuf.version>
-        <jackson.version>2.21.8</jackson.version>
         <vertx.version>5.2.3</vertx.version>
         <picocli.version>4.7.7</picocli.version>
         <pcollections.version>4.0.2</pcollections.version>
@@ -167,13 +166,6 @@
                 <groupId>com.google.protobuf</groupId>
                 <artifactId>protobuf-java</artifactId>
                 <version>${protobuf.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.fasterxml.jackson</groupId>
-                <artifactId>jackson-bom</artifactId>
-                <version>${jackson.version}</version>
-                <type>pom</type>
-                <scope>import</scope>
             </dependency>
             <dependency>
                 <groupId>org.apache.httpcomponents.client5</groupId>

@@ -9,7 +9,7 @@
     <packaging>pom</packaging>
 
     <name>Ringfence: bill of materials</name>
-    <description>The versions of Ringfence's modules, and of the Akka and Scala that they were tested with.</description>
+    <description>The versions of Ringfence's modules, and of the Akka, Scala and Jackson that they were tested with.</description>
     <!-- scripts/release writes the address of the repository in the place of each sources.url. -->
     <url>${sources.url}</url>
     <licenses>
@@ -33,6 +33,7 @@
     <properties>
         <scala.binary.version>2.13</scala.binary.version>
         <scala.version>2.13.18</scala.version>
+        <jackson.version>2.21.8</jackson.version>
         <akka.version>2.8.5</akka.version>
         <akka-http.version>10.5.3</akka-http.version>
         <akka-management.version>1.4.0</akka-management.version>
@@ -91,6 +92,15 @@
                 <groupId>org.scala-lang</groupId>
                 <artifactId>scala-library</artifactId>
                 <version>${scala.version}</version>
+            </dependency>
+
+            <!-- Akka's serializers bring an older Jackson, whose Scala module accepts no other databind. -->
+            <dependency>
+                <groupId>com.fasterxml.jackson</groupId>
+                <artifactId>jackson-bom</artifactId>
+                <version>${jackson.version}</version>
+                <type>pom</type>
+                <scope>import</scope>
             </dependency>
 
             <!-- Akka: the bom holds every module of Akka at one version, also those that others bring. -->

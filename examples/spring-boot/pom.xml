@@ -13,6 +13,14 @@
     <dependencyManagement>
         <dependencies>
             <dependency>
+                <!-- First, to keep Spring Boot's version. Spring Boot 4 names it jackson-2-bom.version. -->
+                <groupId>com.fasterxml.jackson</groupId>
+                <artifactId>jackson-bom</artifactId>
+                <version>${jackson-bom.version}</version>
+                <type>pom</type>
+                <scope>import</scope>
+            </dependency>
+            <dependency>
                 <groupId>io.ringfence</groupId>
                 <artifactId>ringfence-bom</artifactId>
                 <version>0.1.0-SNAPSHOT</version>

@@ -4,9 +4,11 @@ import io.ringfence.api.EventSourced;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.codec.JacksonVersion;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.protocol.Roster;
+
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,6 +28,7 @@ public record Group<S, C, R>(
     private static final int PARTITIONED_NAME_MAX = 61;
 
     public Group {
+        JacksonVersion.check();
         if (!name.matches("[A-Za-z0-9_-]{1,64}")) {
             throw new IllegalArgumentException(
                     "a group's name must be 1 to 64 of the characters a-z A-Z 0-9 _ -, but was '"

@@ -1,5 +1,6 @@
 package io.ringfence.api;
 
+import io.ringfence.api.internal.codec.JacksonVersion;
 import io.ringfence.api.internal.codec.JsonCommands;
 
 /**
@@ -20,6 +21,10 @@ import io.ringfence.api.internal.codec.JsonCommands;
  * @param replies the common type of all replies
  */
 public record JsonCodec<C, R>(Class<C> commands, Class<R> replies) implements Codec<C, R> {
+    public JsonCodec {
+        JacksonVersion.check();
+    }
+
     public static <C, R> JsonCodec<C, R> of(Class<C> commands, Class<R> replies) {
         return new JsonCodec<>(commands, replies);
     }

@@ -3,8 +3,10 @@ package io.ringfence.testkit;
 import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.TypeCheck;
+import io.ringfence.api.internal.codec.JacksonVersion;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityMachine;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,6 +146,7 @@ public final class MachineCheck<S, C, R> {
     }
 
     private static <S, C, R> Draft<S, C, R> draft(Function<Generators<C>, CheckSuite<C>> machine) {
+        JacksonVersion.check();
         return commands ->
                 new MachineCheck<>(
                         machine,

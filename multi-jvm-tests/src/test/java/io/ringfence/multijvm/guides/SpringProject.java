@@ -93,6 +93,7 @@ final class SpringProject {
         String pom =
                 Files.readString(root.resolve("pom.xml"))
                         .replace("\n    </dependencies>", more + "</dependencies>");
+        if (boot.startsWith("4.")) pom = pom.replace("${jackson-bom.", "${jackson-2-bom.");
         // The example's own probes would hide an omission in the manual.
         String settings =
                 Files.readString(root.resolve(SETTINGS)).replaceAll(".*(probes|readiness).*\n", "");

@@ -7,10 +7,12 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.ReadBackFailure;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.protocol.format.Feature;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,6 +75,7 @@ public final class JsonType<T> {
 
     /** In the current data format. */
     public static <T> JsonType<T> of(JsonMappers mappers, JsonForm form, Type type) {
+        JacksonVersion.check();
         return new JsonType<>(
                 mappers,
                 form,

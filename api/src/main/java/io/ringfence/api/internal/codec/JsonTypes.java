@@ -2,6 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+
 import io.ringfence.api.Codec;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.SnapshotCodec;
@@ -16,6 +17,7 @@ public final class JsonTypes<S, C, E, R> {
      * @throws IllegalArgumentException if a type argument is missing
      */
     public JsonTypes(Class<?> machine, Class<?> generic, JsonMappers mappers) {
+        JacksonVersion.check();
         this.mappers = mappers;
         types = TypeFactory.defaultInstance().constructType(machine).findTypeParameters(generic);
         for (JavaType each : types) {
