@@ -1,6 +1,7 @@
 package io.ringfence.api;
 
 import akka.actor.typed.ActorRef;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,10 @@ public interface PartitionedClient<C, R> extends Submitter<C, R> {
     /** Submits a command with metadata, which the commands that it causes inherit. */
     CompletionStage<Outcome<R>> submit(C command, Map<String, String> metadata, Duration within);
 
-    /** Runs a linearizable query on the partition of its key. Never completes exceptionally. */
+    /**
+     * Runs a linearizable query on the partition of its key, which rejects the query if the state
+     * machine gives it the key of another partition. Never completes exceptionally.
+     */
     default CompletionStage<Outcome<R>> query(C query, Duration within) {
         return query(query, Consistency.LINEARIZABLE, within);
     }
@@ -48,12 +52,16 @@ public interface PartitionedClient<C, R> extends Submitter<C, R> {
     CompletionStage<List<Outcome<R>>> queryAll(C query, Duration within);
 
     /**
-     * The client of the key's partition, for watches. Fails with {@link NotDone} if no node reports
-     * the number of partitions in time.
+     * The client of the key's partition, for watches. That partition rejects the commands, queries
+     * and watches whose key is not its own, except the queries and watches whose key is empty.
+     * Fails with {@link NotDone} if no node reports the number of partitions in time.
      */
     CompletionStage<GroupClient<C, R>> forKey(String key, Duration within);
 
-    /** The clients of all partitions, in order. Fails like {@link #forKey}. */
+    /**
+     * The clients of all partitions, in order. They do not check the keys of queries and watches.
+     * Fails like {@link #forKey}.
+     */
     CompletionStage<List<GroupClient<C, R>>> partitions(Duration within);
 
     /**

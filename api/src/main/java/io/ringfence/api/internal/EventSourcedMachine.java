@@ -23,6 +23,7 @@ import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.format.Feature;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -192,9 +193,25 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         return decided(state, decision, () -> encodeReply(decision.reply(), context), guard);
     }
 
+    @Override
     public R query(S state, Context context, C query) {
         if (partition.count() > 1) hooks.keyOfQuery(query).ifPresent(partition::requireOwn);
         return definition.query(state, context, query);
+    }
+
+    /**
+     * Throws unless the key of the query belongs to this partition. A query that this release
+     * cannot decode passes, because the replica that runs it says why.
+     */
+    public void requireOwn(Payload query) {
+        if (partition.count() == 1) return;
+        C decoded;
+        try {
+            decoded = codec.decodeCommand(query.toByteArray());
+        } catch (RuntimeException e) {
+            return;
+        }
+        partition.requireOwn(key(decoded));
     }
 
     /** Throws {@link IllegalArgumentException} unless the group has that many partitions. */

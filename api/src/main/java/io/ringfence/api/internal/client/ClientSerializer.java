@@ -6,9 +6,11 @@ import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+
 import io.ringfence.api.Consistency;
 import io.ringfence.api.internal.proto.ClientProto;
 import io.ringfence.api.internal.wire.ClientWire;
@@ -24,6 +26,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.identity.GroupIdentity;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,6 +147,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                             .setId(m.id())
                             .setChanges(operation instanceof Operation.Command)
                             .setCloses(operation instanceof Operation.CloseSession)
+                            .setKeyed(operation.keyed())
                             .setPayload(payload)
                             .addAllMetadata(metadata)
                             .setWithinMillis(m.withinMillis())
@@ -155,6 +159,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                             .setEpoch(operation.consistency().epoch().value())
                             .setIndex(operation.consistency().index().value())
                             .setQuery(payload)
+                            .setKeyed(operation.keyed())
                             .setWithinMillis(m.withinMillis())
                             .setReplyTo(replyTo);
             case "C1:AskedInSession" ->
@@ -174,6 +179,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                     ClientProto.AskedToWatch.newBuilder()
                             .setId(m.id())
                             .setWatch(payload)
+                            .setKeyed(operation.keyed())
                             .setWithinMillis(m.withinMillis())
                             .setReplyTo(replyTo);
             case "C1:AskedOfPartition" ->
@@ -260,7 +266,9 @@ public final class ClientSerializer extends SerializerWithStringManifest {
     private static Operation operation(ClientProto.Asked r) {
         Payload payload = ProtoValues.payload(r.getPayload());
         if (r.getCloses()) return new Operation.CloseSession(SessionFormat.toClose(payload));
-        if (!r.getChanges()) return new Operation.Query(payload, Consistency.LINEARIZABLE);
+        if (!r.getChanges()) {
+            return new Operation.Query(payload, Consistency.LINEARIZABLE, r.getKeyed());
+        }
         return new Operation.Command(
                 payload, Optional.empty(), Metadata.ofPairs(r.getMetadataList()));
     }
@@ -273,7 +281,8 @@ public final class ClientSerializer extends SerializerWithStringManifest {
                         Consistency.Kind.valueOf(r.getConsistency()),
                         Term.of(r.getEpoch()),
                         Index.of(r.getIndex()));
-        Operation query = new Operation.Query(ProtoValues.payload(r.getQuery()), consistency);
+        Operation query =
+                new Operation.Query(ProtoValues.payload(r.getQuery()), consistency, r.getKeyed());
         return request(r.getId(), r.getWithinMillis(), r.getReplyTo(), query);
     }
 
@@ -304,7 +313,7 @@ public final class ClientSerializer extends SerializerWithStringManifest {
 
     private ClientWire.Request request(ClientProto.AskedToWatch r) {
         ProtoValues.present(r.hasId() && r.hasWatch() && r.hasWithinMillis() && r.hasReplyTo());
-        Operation watch = new Operation.Watch(ProtoValues.payload(r.getWatch()));
+        Operation watch = new Operation.Watch(ProtoValues.payload(r.getWatch()), r.getKeyed());
         return request(r.getId(), r.getWithinMillis(), r.getReplyTo(), watch);
     }
 

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
+
 import io.ringfence.api.Codec;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.GroupClient;
@@ -12,9 +13,11 @@ import io.ringfence.api.GroupMessage;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.MachineOfKinds;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Metadata;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +47,7 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
     private final ServiceClient<C, R> table;
     private final PartitionCount count;
     private final Map<Integer, ServiceClient<C, R>> clients = new ConcurrentHashMap<>();
+    private final Map<Integer, ServiceClient<C, R>> keyedClients = new ConcurrentHashMap<>();
     private final Map<Integer, SessionRequester<C, R>> sessions = new ConcurrentHashMap<>();
     private final ActorRef<GroupMessage<C, R>> ref;
 
@@ -144,7 +148,10 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
         return routed(
                 query,
                 deadline,
-                number -> partition(number).query(query, consistency, deadline.left()));
+                number ->
+                        partition(number)
+                                .requester()
+                                .query(query, consistency, !isOfEntities(), deadline.left()));
     }
 
     private CompletionStage<Outcome<R>> routed(
@@ -250,7 +257,34 @@ public final class PartitionRouter<C, R> implements PartitionedClient<C, R> {
     @Override
     public CompletionStage<GroupClient<C, R>> forKey(String its, Duration within) {
         return count.within(Deadline.after(within))
-                .thenApply(known -> partition(Partition.of(its, known.orElseThrow())));
+                .thenApply(known -> keyedPartition(Partition.of(its, known.orElseThrow())));
+    }
+
+    private ServiceClient<C, R> keyedPartition(int number) {
+        if (isOfEntities()) return partition(number);
+        return keyedClients.computeIfAbsent(
+                number,
+                n ->
+                        partition(n)
+                                .keyedIf(
+                                        this::hasKey,
+                                        system,
+                                        Partition.name(group, n) + suffix + ".keyed"));
+    }
+
+    /** The replicas check every query of entities, because each one has a key. */
+    private boolean isOfEntities() {
+        return codec instanceof MachineOfKinds.Commands;
+    }
+
+    /** A query about a whole partition has an empty key, or none. */
+    private boolean hasKey(C query) {
+        try {
+            String its = key.apply(query);
+            return its != null && !its.isEmpty();
+        } catch (RuntimeException noKey) {
+            return false;
+        }
     }
 
     @Override

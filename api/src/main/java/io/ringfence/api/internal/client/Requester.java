@@ -1,6 +1,7 @@
 package io.ringfence.api.internal.client;
 
 import akka.actor.typed.ActorSystem;
+
 import io.ringfence.api.Codec;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.OpenedSession;
@@ -14,6 +15,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Metadata;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Encodes a group's commands and queries, and decodes its replies. Clients on a node and in a
@@ -43,6 +46,7 @@ public final class Requester<C, R> {
     private final CompletableFuture<?> terminated;
     private final OpenSessions sessions;
     private final Callbacks callbacks;
+    private final Predicate<C> keyed;
     private volatile Submissions submissions = Submissions.UNOBSERVED;
 
     /**
@@ -62,6 +66,27 @@ public final class Requester<C, R> {
         this.receiver = receiver;
         this.callbacks = callbacks;
         this.sessions = new OpenSessions(system, this::closeSession);
+        this.keyed = any -> false;
+    }
+
+    private Requester(Requester<C, R> shared, Predicate<C> keyed) {
+        this.codec = shared.codec;
+        this.commandBytesMax = shared.commandBytesMax;
+        this.terminated = shared.terminated;
+        this.receiver = shared.receiver;
+        this.callbacks = shared.callbacks;
+        this.sessions = shared.sessions;
+        this.submissions = shared.submissions;
+        this.keyed = keyed;
+    }
+
+    /** The same client, which marks those queries and watches as {@link Operation#keyed}. */
+    Requester<C, R> keyedIf(Predicate<C> hasKey) {
+        return new Requester<>(this, hasKey);
+    }
+
+    boolean isKeyed(C query) {
+        return keyed.test(query);
     }
 
     /** Completes the stages that the application gets from this client. */
@@ -103,7 +128,12 @@ public final class Requester<C, R> {
     }
 
     public CompletionStage<Outcome<R>> query(C query, Consistency consistency, Duration within) {
-        return request(query, payload -> new Operation.Query(payload, consistency), within);
+        return query(query, consistency, isKeyed(query), within);
+    }
+
+    CompletionStage<Outcome<R>> query(
+            C query, Consistency consistency, boolean byKey, Duration within) {
+        return request(query, payload -> new Operation.Query(payload, consistency, byKey), within);
     }
 
     private CompletionStage<Outcome<R>> request(

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.stream.javadsl.Source;
+
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
 import io.ringfence.api.Codec;
@@ -15,10 +16,12 @@ import io.ringfence.api.GroupMessage;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ServingState;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** The client of a group that needs no replica on its own node. */
 public record ServiceClient<C, R>(
@@ -49,6 +52,19 @@ public record ServiceClient<C, R>(
         Requester<C, R> requester =
                 ClientActor.start(
                         system, "ringfence-client-" + name, target, codec, commandBytesMax);
+        return of(system, name, requester, target.waitingBytesMax());
+    }
+
+    /** See {@link Requester#keyedIf}. */
+    ServiceClient<C, R> keyedIf(Predicate<C> hasKey, ActorSystem<?> system, String name) {
+        return of(system, name, requester.keyedIf(hasKey), waitingBytesMax);
+    }
+
+    private static <C, R> ServiceClient<C, R> of(
+            ActorSystem<?> system,
+            String name,
+            Requester<C, R> requester,
+            LongSupplier waitingBytesMax) {
         Behavior<GroupMessage<C, R>> behavior =
                 GroupBehavior.create(
                         requester,
@@ -58,7 +74,7 @@ public record ServiceClient<C, R>(
         return new ServiceClient<>(
                 requester,
                 system.systemActorOf(behavior, "ringfence-group-" + name, Props.empty()),
-                target.waitingBytesMax());
+                waitingBytesMax);
     }
 
     @Override

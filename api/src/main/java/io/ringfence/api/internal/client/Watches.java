@@ -3,16 +3,19 @@ package io.ringfence.api.internal.client;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
+
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.WatchEnded;
 import io.ringfence.api.internal.FailureText;
+import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +70,9 @@ public final class Watches<C, R> {
         }
         Duration wait = within.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : Deadline.bounded(within);
         Payload watch = WatchFormat.encode(new WatchFormat.ChangesWatch(encoded, from));
-        return requester.watch(watch, wait.plus(GRACE)).thenApply(this::decoded);
+        return requester
+                .send(new Operation.Watch(watch, requester.isKeyed(query)), wait.plus(GRACE))
+                .thenApply(this::decoded);
     }
 
     private Outcome<Changes<R>> decoded(Outcome<Payload> outcome) {

@@ -6,6 +6,7 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Metadata;
+
 import java.util.Optional;
 
 /**
@@ -29,6 +30,14 @@ public sealed interface Operation {
     /** Only a query can choose another level. */
     default Consistency consistency() {
         return Consistency.LINEARIZABLE;
+    }
+
+    /**
+     * Whether the client has chosen the partition by the key of this query or watch. The gateway
+     * checks that key, and earlier builds ignore the flag.
+     */
+    default boolean keyed() {
+        return false;
     }
 
     default int sizeBytes() {
@@ -69,12 +78,20 @@ public sealed interface Operation {
     }
 
     /** A query of the state machine. */
-    record Query(Payload payload, Consistency consistency) implements Read {}
+    record Query(Payload payload, Consistency consistency, boolean keyed) implements Read {
+        public Query(Payload payload, Consistency consistency) {
+            this(payload, consistency, false);
+        }
+    }
 
     /** A long poll on the contacted node itself. {@link WatchFormat} encodes the payload. */
-    record Watch(Payload payload) implements Read {}
+    record Watch(Payload payload, boolean keyed) implements Read {
+        public Watch(Payload payload) {
+            this(payload, false);
+        }
+    }
 
-    /** Confirms the leadership, and returns the commit index (Raft's ReadIndex). */
+    /** Confirms the leadership, and returns the commit index (Raft's ReadIndex) and the time. */
     record Confirm() implements Read {}
 
     /** A session that is opened twice stays unused until it expires. */

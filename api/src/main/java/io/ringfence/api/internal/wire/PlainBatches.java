@@ -4,12 +4,14 @@ import static io.ringfence.api.internal.wire.FieldWriter.FIXED_BYTES;
 import static io.ringfence.api.internal.wire.FieldWriter.delimitedBytes;
 
 import akka.actor.typed.ActorRef;
+
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Metadata;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,11 +28,12 @@ public final class PlainBatches {
 
     private PlainBatches() {}
 
-    /** Whether it is a command without metadata, or a linearizable query. */
+    /** Whether it is a command without metadata, or a linearizable query that is not keyed. */
     private static boolean isPlain(Operation operation) {
         return operation instanceof Operation.Command command
                 ? command.metadata().isEmpty()
                 : operation instanceof Operation.Query query
+                        && !query.keyed()
                         && query.consistency().equals(Consistency.LINEARIZABLE);
     }
 
