@@ -2,22 +2,25 @@ package io.ringfence.api;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.Metadata;
+
 import java.time.Instant;
 import java.util.Map;
 
 /**
- * The log position and the time of a command. They are the same on every replica.
+ * The log position and the time of a command or a query. Those of a command are the same on every
+ * replica.
  *
- * @param entryId the command's entry; increases with every command
- * @param timeMillis the replicated clock, in milliseconds since the Unix epoch; never decreases. A
- *     query has no entry: it gets the time of the last applied entry in an {@link EventSourced}
- *     state machine, however old that is, and 0 in a {@link StateMachine}
+ * @param entryId the command's entry; increases with every command. A query gets the last entry
+ *     that its state includes
+ * @param timeMillis the replicated clock, in milliseconds since the Unix epoch; never decreases
+ *     from one command to the next. A query gets the current time, also in a group without writes,
+ *     and never an earlier one than the last entry of its state: see {@code docs/use/time.md}
  * @param version the state machine version that applies to the command: the highest {@link
  *     StateMachine#version} that all members supported when the leader accepted it. It never
  *     decreases
- * @param steadyMillis {@code timeMillis} minus all steps of the replicated clock so far. It never
- *     decreases, and advances only as time elapses, so use it for a TTL. It is not a date: compare
- *     it only with other steady times of the same group
+ * @param steadyMillis {@code timeMillis} minus all steps of the replicated clock so far. Like that
+ *     time it does not go back, and it advances only as time elapses, so use it for a TTL. It is
+ *     not a date: compare it only with other steady times of the same group
  * @param metadata the strings that the command was submitted with, in the order of their keys. The
  *     command of an outbox's handler has those of its event. Empty for queries and timers
  */

@@ -63,8 +63,7 @@ public interface EventSourced<S, C, E, R> {
      * default returns the reply of {@link #decide}, and rejects a command that has events or
      * effects.
      *
-     * @param context the context of the last entry that this replica applied. Its time is not the
-     *     current time, and does not advance while the group has no writes
+     * @param context has the current replicated time, and the last entry that the state includes
      */
     default R query(S state, Context context, C query) {
         Decision<E, R> decision = decide(state, context, query);

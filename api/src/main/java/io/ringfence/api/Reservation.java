@@ -25,16 +25,16 @@ public interface Reservation<S, C, R> {
      * commands of clients bypass this method.
      *
      * @param state includes everything that was done before the query arrived
-     * @param timeMillis the leader's clock, in milliseconds since the Unix epoch. 0 for a query
-     *     that waited for this reservation, and may use it regardless of the time
+     * @param timeMillis the replicated time of the query, in milliseconds since the Unix epoch. 0
+     *     for a query that waited for this reservation, and may use it regardless of the time
      */
     Optional<Use<S, C, R>> use(S state, long timeMillis, C query);
 
     /**
      * Like {@link #use(Object, long, Object)}, which it calls unless it is overridden.
      *
-     * @param steadyMillis the leader's steady time: see {@link Context#steadyMillis}. 0 if {@code
-     *     timeMillis} is 0
+     * @param steadyMillis the steady time of the query: see {@link Context#steadyMillis}. 0 if
+     *     {@code timeMillis} is 0
      */
     default Optional<Use<S, C, R>> use(S state, long timeMillis, long steadyMillis, C query) {
         return use(state, timeMillis, query);

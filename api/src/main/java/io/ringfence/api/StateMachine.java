@@ -1,6 +1,8 @@
 package io.ringfence.api;
 
+import io.ringfence.api.internal.QueryContext;
 import io.ringfence.protocol.EntryId;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -63,14 +65,25 @@ public interface StateMachine<S, C, R> {
     }
 
     /**
-     * The reply to a query; an exception becomes {@code Rejected(Failed(message))}. By default it
-     * is what {@link #apply} replies, and a command that would change the state is rejected. That
-     * call has no entry: its {@link Context#timeMillis} is 0, its entry id is {@link EntryId#ZERO},
-     * and its version is {@link #version}. A query that needs the time must contain it. An override
-     * should reject commands too, or their callers will assume that the commands were applied.
+     * The reply to a query; an exception becomes {@code Rejected(Failed(message))}. The default
+     * calls {@link #query(Object, Object)}. An override should reject commands, or their callers
+     * will assume that the commands were applied.
+     *
+     * @param context has the current replicated time, and the last entry that the state includes
+     */
+    default R query(S state, Context context, C query) {
+        return QueryContext.during(context, () -> query(state, query));
+    }
+
+    /**
+     * Like {@link #query(Object, Context, Object)}, for an override that needs no context. The
+     * default returns what {@link #apply} replies in the context of the query, and rejects a
+     * command that would change the state. A test that calls this method directly has the time 0.
      */
     default R query(S state, C query) {
-        Applied<S, R> applied = apply(state, new Context(EntryId.ZERO, 0, version()), query);
+        Context context =
+                QueryContext.current().orElseGet(() -> new Context(EntryId.ZERO, 0, version()));
+        Applied<S, R> applied = apply(state, context, query);
         if (state.equals(applied.state())) return applied.reply();
         throw new IllegalArgumentException("a command that changes the state: submit it");
     }

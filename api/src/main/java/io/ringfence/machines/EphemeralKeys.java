@@ -1,14 +1,16 @@
 package io.ringfence.machines;
 
 import io.ringfence.protocol.EntryId;
+
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 
 /**
  * The keys that are attached to leases. A key exists as long as its lease is held under the token
@@ -90,6 +92,17 @@ public final class EphemeralKeys {
             keys.addAll(state.ephemeral().keysOf.get(lease));
         }
         return keys;
+    }
+
+    /** Whether the reply to that query would contain a key whose lease has expired. */
+    static boolean showsExpired(Suite.State state, long nowMillis, SuiteCommand query) {
+        if (state.ephemeral().canSkipCheck(nowMillis)) return false;
+        if (query instanceof RegistryCommand.Get q) {
+            String lease = state.ephemeral().leaseOf.get(q.key());
+            return lease != null && state.leases().get(lease).isExpired(nowMillis);
+        }
+        return query instanceof RegistryCommand.ListKeys q
+                && expired(state, nowMillis).stream().anyMatch(key -> key.startsWith(q.prefix()));
     }
 
     private boolean canSkipCheck(long nowMillis) {

@@ -15,10 +15,12 @@ import io.ringfence.machines.LeaseReply.Granted;
 import io.ringfence.machines.LeaseReply.Held;
 import io.ringfence.machines.LeaseReply.Released;
 import io.ringfence.protocol.EntryId;
+
+import org.pcollections.TreePMap;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.pcollections.TreePMap;
 
 /** The state machine of {@link WriterLease}. */
 final class LeaseMachine
@@ -57,7 +59,7 @@ final class LeaseMachine
         return false;
     }
 
-    /** A query has no timestamp, so it cannot determine whether a lease has expired. */
+    /** Only an entry makes it final that a lease has expired: the next leader may be behind. */
     @Override
     public LeaseReply query(TreePMap<String, Lease> state, LeaseCommand query) {
         throw new IllegalArgumentException("lease commands are writes: use submit(), not query()");

@@ -18,6 +18,7 @@ import io.ringfence.machines.RegistryReply.Deleted;
 import io.ringfence.machines.RegistryReply.Stored;
 import io.ringfence.machines.Suite.State;
 import io.ringfence.protocol.EntryId;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -138,6 +139,13 @@ final class SuiteMachine implements StateMachine<State, SuiteCommand, SuiteReply
                     || c.otherwise().stream().anyMatch(REGISTRY::mayGrow);
         }
         return command instanceof Put || command instanceof PutEphemeral;
+    }
+
+    @Override
+    public SuiteReply query(State state, Context context, SuiteCommand query) {
+        return query instanceof NextExpiry
+                ? nextExpiry(state, context.timeMillis() - context.steadyMillis())
+                : query(state, query);
     }
 
     @Override

@@ -2,12 +2,13 @@ package io.ringfence.machines;
 
 import io.ringfence.api.Reservation;
 import io.ringfence.machines.EphemeralCommand.NextExpiry;
+
 import java.util.Optional;
 
 /**
- * The timestamps that a leader of {@link Suite} has reserved. Only a reservation receives the
- * leader's clock, so it also serves {@link ListLeases} and {@link NextExpiry}, which consume no
- * timestamps.
+ * The timestamps that a leader of {@link Suite} has reserved. It also serves {@link ListLeases},
+ * and makes a read of an expired key wait for the entry that removes the key. That entry is due
+ * anyway, and makes the removal final for all later reads.
  */
 record SuiteReservation(Reservation<Long, TimestampCommand, TimestampReply> timestamps)
         implements Reservation<Suite.State, SuiteCommand, SuiteReply> {
@@ -25,6 +26,9 @@ record SuiteReservation(Reservation<Long, TimestampCommand, TimestampReply> time
         }
         if (query instanceof NextExpiry) {
             return reply(SuiteMachine.nextExpiry(state, timeMillis - steadyMillis));
+        }
+        if (EphemeralKeys.showsExpired(state, steadyMillis, query)) {
+            return Optional.of(new Use<>(Optional.empty(), this, Optional.of(new NextExpiry())));
         }
         if (!(query instanceof TimestampCommand q)) return Optional.empty();
         return timestamps.use(state.nextTimestamp(), timeMillis, q).map(SuiteReservation::ofSuite);
@@ -44,6 +48,8 @@ record SuiteReservation(Reservation<Long, TimestampCommand, TimestampReply> time
 
     @Override
     public SuiteReservation plus(SuiteReply reserved) {
-        return new SuiteReservation(timestamps.plus((TimestampReply) reserved));
+        return reserved instanceof TimestampReply more
+                ? new SuiteReservation(timestamps.plus(more))
+                : this;
     }
 }

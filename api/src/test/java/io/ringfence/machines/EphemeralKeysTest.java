@@ -18,21 +18,25 @@ import io.ringfence.machines.LeaseReply.Fenced;
 import io.ringfence.machines.LeaseReply.Granted;
 import io.ringfence.machines.RegistryCommand.Condition;
 import io.ringfence.machines.RegistryCommand.Delete;
+import io.ringfence.machines.RegistryCommand.Get;
+import io.ringfence.machines.RegistryCommand.ListKeys;
 import io.ringfence.machines.RegistryCommand.Put;
 import io.ringfence.machines.RegistryReply.ConditionFailed;
 import io.ringfence.machines.RegistryReply.Stored;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Registry keys that are attached to a lease. */
 class EphemeralKeysTest {
@@ -94,6 +98,27 @@ class EphemeralKeysTest {
         assertThat(atLeader(new NextExpiry())).isEqualTo(date);
         assertThat(((LeaseListing) atLeader(new ListLeases("", "", 9))).items())
                 .containsExactly(new LeaseListing.Item("a", "h", a, 100));
+    }
+
+    @Test
+    void onlyAReadOfAnExpiredKeyWaitsForTheEntryThatRemovesIt() {
+        stored("a/1", "a", acquire("a", 100));
+        stored("b/1", "b", acquire("b", 1_000));
+        var reservation = MACHINE.reservation(Duration.ofSeconds(1)).orElseThrow();
+        List<SuiteCommand> ofA = List.of(new Get("a/1"), new ListKeys("a", "", 9));
+        assertThat(ofA).allMatch(query -> reservation.use(state, now, query).isEmpty());
+
+        now += 200;
+
+        assertThat(reservation.use(state, now, new Get("b/1"))).isEmpty();
+        assertThat(reservation.use(state, now, new ListKeys("b", "", 9))).isEmpty();
+        for (SuiteCommand query : ofA) {
+            var use = reservation.use(state, now, query).orElseThrow();
+            assertThat(use.reply()).isEmpty();
+            assertThat(use.reserve()).contains(new NextExpiry());
+        }
+        assertThat(reservation.plus(apply(new NextExpiry()))).isEqualTo(reservation);
+        assertThat(keys()).containsExactly("b/1");
     }
 
     private SuiteReply atLeader(SuiteCommand query) {

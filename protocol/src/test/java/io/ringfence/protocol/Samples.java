@@ -16,6 +16,7 @@ import static io.ringfence.protocol.Replicas.incarnation;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.leader.LeaderAction;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
@@ -31,6 +32,7 @@ import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Discarded;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.VolatileState;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -223,7 +225,7 @@ public final class Samples {
                 new LeaderAction.Publish(new ServingState.Serving(TERM)),
                 new LeaderAction.Accept(3, id("5/6")),
                 new LeaderAction.Reject(4, new Rejection.NotServing("starting")),
-                new LeaderAction.AllowRead(5, Index.of(6)),
+                new LeaderAction.AllowRead(5, Index.of(6), ReadTime.ZERO),
                 new LeaderAction.RespondMembers(6, Members.of(FOUNDING), id("5/6")),
                 new LeaderAction.RespondUnknown(7, "superseded"),
                 new LeaderAction.Abandon(Index.of(7), "superseded"),

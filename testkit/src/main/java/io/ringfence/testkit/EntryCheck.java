@@ -3,6 +3,7 @@ package io.ringfence.testkit;
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
+
 import java.util.Optional;
 
 /** Checks one entry, with the states before and after it. */
@@ -70,7 +71,7 @@ final class EntryCheck<S, C, R> {
         applied.map(Applied::reply).ifPresent(r -> RoundTrip.ofReplies(codec).require(entry, r));
         if (entry.query().length == 0) return;
         C query = codec.decodeCommand(entry.query().clone());
-        new Call(codec, entry, query).query(() -> machine.query(state, query));
+        new Call(codec, entry, query).query(() -> machine.query(state, entry.context(), query));
         requireUnchanged(given, Property.QUERIES_CHANGE_NOTHING);
     }
 

@@ -3,6 +3,7 @@ package io.ringfence.testkit;
 import io.ringfence.api.Applied;
 import io.ringfence.api.StateMachine;
 import io.ringfence.internal.context.ExceptionText;
+
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
@@ -82,7 +83,7 @@ final class MachineReplica<S, C, R> {
     private EncodedReply query(LogEntry entry) {
         try {
             C query = machine.codec().decodeCommand(entry.query().clone());
-            return replied(machine.query(state, query), entry.context().version());
+            return replied(machine.query(state, entry.context(), query), entry.context().version());
         } catch (Exception | AssertionError e) {
             return thrown(e);
         }

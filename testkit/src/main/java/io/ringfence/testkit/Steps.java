@@ -7,6 +7,7 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.entity.internal.store.EntityMap;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +76,7 @@ final class Steps<S, C, R> {
     private R runQuery(S state, LogEntry at, C query) {
         return machine instanceof EventSourcedMachine<S, C, ?, R> sourced
                 ? sourced.definition().query(state, at.context(), query)
-                : machine.query(state, query);
+                : machine.query(state, at.context(), query);
     }
 
     private <E> Replicas<S> decide(

@@ -6,6 +6,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Reservation;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +34,11 @@ record WithCodecs<S, C, R>(
     @Override
     public Set<String> retired() {
         return machine.retired();
+    }
+
+    @Override
+    public R query(S state, Context context, C query) {
+        return machine.query(state, context, query);
     }
 
     @Override

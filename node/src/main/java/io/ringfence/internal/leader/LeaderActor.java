@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ClusterEvent;
+
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.Backlogs;
@@ -61,12 +62,14 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.session.Sessions;
+
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.helpers.NOPLogger;
 
 /**
  * The leader of a group, started by {@link LeaderManagerActor}. It executes the decisions of {@link
@@ -292,11 +295,8 @@ public final class LeaderActor extends AbstractBehavior<LeaderMessage> {
 
     private void answerRead(LeaderAction.AllowRead a) {
         if (requests.completeMembersRead(a.request(), state)) return;
-        if (requests.confirmed(a.request(), new EntryId(epoch, a.at()))) return;
-        long clockMillis = LeaderRules.timeMillis(state);
-        long stepsMillis = state.replication().map(r -> r.log().stepsMillis()).orElse(0L);
-        requests.queryToRun(a, clockMillis, stepsMillis, getContext().getSelf().narrow())
-                .ifPresent(localReplica::tell);
+        if (requests.confirmed(a.request(), new EntryId(epoch, a.at()), a.time())) return;
+        requests.queryToRun(a, getContext().getSelf().narrow()).ifPresent(localReplica::tell);
     }
 
     private void publish(ServingState serving) {

@@ -1,15 +1,18 @@
 package io.ringfence.internal.message;
 
 import akka.actor.typed.ActorRef;
+
 import io.ringfence.SnapshotFailure;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,25 +45,24 @@ public interface ReplicaMessage {
     /**
      * Evaluate a query from this node, once all entries up to {@code at} are applied.
      *
-     * @param clockMillis the time of the leader that confirmed the read; empty for a replica read
-     * @param stepsMillis the sum of the steps that {@code clockMillis} includes
+     * @param time of the read, unless the state's last entry is later
+     * @param confirmed whether the leader on this node has confirmed its epoch for the read
      */
     record RunQuery(
             long request,
             Index at,
             Payload query,
-            OptionalLong clockMillis,
-            long stepsMillis,
+            ReadTime time,
+            boolean confirmed,
             ActorRef<LeaderMessage.QueryAnswered> replyTo)
             implements ToMachine {
-        /** Without clock steps. */
         public RunQuery(
                 long request,
                 Index at,
                 Payload query,
-                OptionalLong clockMillis,
+                OptionalLong none,
                 ActorRef<LeaderMessage.QueryAnswered> replyTo) {
-            this(request, at, query, clockMillis, 0, replyTo);
+            this(request, at, query, ReadTime.ZERO, false, replyTo);
         }
     }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Reservation;
@@ -14,11 +15,12 @@ import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.leader.ReadTime;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * What the leader on this node has reserved in its epoch, such as timestamps, and the queries that
@@ -63,34 +65,22 @@ final class LeaderReservations<S, C, R> {
 
     /** The outcome of a query; empty if it has to wait for a larger reservation. */
     Optional<Outcome<Payload>> answer(ReplicaMessage.RunQuery query, Machine<S, C, R> machine) {
-        if (query.clockMillis().isEmpty()) {
-            return Optional.of(machine.queries().query(query.query()));
-        }
-        long clockMillis = query.clockMillis().getAsLong();
-        long steadyMillis = clockMillis - query.stepsMillis();
+        ReadTime time = query.time();
+        if (!query.confirmed()) return Optional.of(machine.queries().query(query.query(), time));
         Optional<Outcome<Payload>> answer =
                 machine.queries()
                         .answer(
                                 query.query(),
-                                (state, wanted) ->
-                                        held(machine)
-                                                .flatMap(
-                                                        left ->
-                                                                left.use(
-                                                                        state,
-                                                                        clockMillis,
-                                                                        steadyMillis,
-                                                                        wanted))
-                                                .map(use -> used(use, machine.codec()))
-                                                .orElseGet(
-                                                        () ->
-                                                                Optional.of(
-                                                                        machine.queries()
-                                                                                .call(
-                                                                                        state,
-                                                                                        wanted))));
+                                (state, wanted) -> reply(machine, state, time, wanted));
         if (answer.isEmpty()) waiting.add(query);
         return answer;
+    }
+
+    private Optional<R> reply(Machine<S, C, R> machine, S state, ReadTime time, C query) {
+        return held(machine)
+                .flatMap(left -> left.use(state, time.timeMillis(), time.steadyMillis(), query))
+                .map(use -> used(use, machine.codec()))
+                .orElseGet(() -> Optional.of(machine.queries().call(state, time, query)));
     }
 
     /** Obtained lazily by an epoch's first query, so that an exception rejects only that query. */
@@ -157,7 +147,7 @@ final class LeaderReservations<S, C, R> {
     /** A query that waited may use the new reservation, whatever the clock says. */
     private static ReplicaMessage.RunQuery afterWaiting(ReplicaMessage.RunQuery q) {
         return new ReplicaMessage.RunQuery(
-                q.request(), q.at(), q.query(), OptionalLong.of(0), q.replyTo());
+                q.request(), q.at(), q.query(), ReadTime.ZERO, true, q.replyTo());
     }
 
     /** Removes and returns the waiting queries; also at a reset, which may lose the outcome. */

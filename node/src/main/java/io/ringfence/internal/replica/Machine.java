@@ -28,9 +28,9 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.TypeShape;
-import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Snapshot;
@@ -38,6 +38,7 @@ import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Sessions;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -126,7 +127,7 @@ public final class Machine<S, C, R> {
     }
 
     /** The user's state machine. Thread-safe. */
-    StateMachine<S, C, R> stateMachine() {
+    public StateMachine<S, C, R> stateMachine() {
         return stateMachine;
     }
 
@@ -380,16 +381,12 @@ public final class Machine<S, C, R> {
     }
 
     private Context context(Entry entry) {
-        return context(entry.id(), entry.stampMillis(), entry.metadata());
-    }
-
-    private Context context(EntryId at, long stampMillis, Metadata metadata) {
         return new Context(
-                at,
-                stampMillis,
+                entry.id(),
+                entry.stampMillis(),
                 Math.max(1, version),
-                stampMillis - stepsMillis,
-                metadata.values());
+                steadyMillis(entry),
+                entry.metadata().values());
     }
 
     /** For an entry that is not itself a step. */
@@ -506,8 +503,12 @@ public final class Machine<S, C, R> {
         return replies;
     }
 
-    /** The context of a query. */
-    Context appliedContext() {
-        return context(applied, stampMillis, Metadata.NONE);
+    /** A query may run on a later state than it asked for, and is never earlier than that state. */
+    Context queryContext(ReadTime time) {
+        return new Context(
+                applied,
+                Math.max(stampMillis, time.timeMillis()),
+                Math.max(1, version),
+                Math.max(stampMillis - stepsMillis, time.steadyMillis()));
     }
 }

@@ -3,7 +3,6 @@ package io.ringfence.internal.replica;
 import static java.util.Objects.requireNonNull;
 
 import io.ringfence.api.Outcome;
-import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.MachineFormats;
 import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.api.internal.codec.TypeGate;
@@ -11,6 +10,8 @@ import io.ringfence.internal.state.ReadAhead;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.StateUnavailable;
+import io.ringfence.protocol.leader.ReadTime;
+
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -18,16 +19,13 @@ import java.util.function.BiFunction;
 record MachineQueries<S, C, R>(Machine<S, C, R> machine, ReadAhead<C> reads) {
     private static final String ANSWERING = "answering a query";
 
-    Outcome<Payload> query(Payload query) {
-        return answer(query, (now, asked) -> Optional.of(call(now, asked))).orElseThrow();
+    Outcome<Payload> query(Payload query, ReadTime time) {
+        return answer(query, (now, asked) -> Optional.of(call(now, time, asked))).orElseThrow();
     }
 
     /** Calls the state machine's query handler, and propagates its exceptions. */
-    R call(S now, C query) {
-        R answer =
-                machine.stateMachine() instanceof EventSourcedMachine<S, C, ?, R> sourced
-                        ? sourced.query(now, machine.appliedContext(), query)
-                        : machine.stateMachine().query(now, query);
+    R call(S now, ReadTime time, C query) {
+        R answer = machine.stateMachine().query(now, machine.queryContext(time), query);
         return requireNonNull(answer, "query returned null");
     }
 

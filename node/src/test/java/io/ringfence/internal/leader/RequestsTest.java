@@ -3,6 +3,7 @@ package io.ringfence.internal.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.api.Outcome;
@@ -17,9 +18,12 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.leader.LeaderAction;
+import io.ringfence.protocol.leader.ReadTime;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 /** Each request that reached a leader has exactly one outcome. */
 class RequestsTest {
@@ -126,9 +130,8 @@ class RequestsTest {
         requests.abandonAll("gone");
         requests.queryCompleted(number, DONE);
         requests.reject(number, new Rejection.NotServing("again"));
-        var read = new LeaderAction.AllowRead(number, Index.of(1));
-        assertThat(requests.queryToRun(read, 5, 0, TestInbox.<QueryAnswered>create().getRef()))
-                .isEmpty();
+        var read = new LeaderAction.AllowRead(number, Index.of(1), ReadTime.ZERO);
+        assertThat(requests.queryToRun(read, TestInbox.<QueryAnswered>create().getRef())).isEmpty();
         assertThat(told()).containsExactly(new RouterMessage.Settled(3, notServing("gone")));
     }
 

@@ -23,17 +23,20 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /** What the leader and the replica make of a state whose file is gone, and of its growth. */
 class EntityDecisionsTest {
@@ -84,7 +87,9 @@ class EntityDecisionsTest {
                         .answer(
                                 encoded(new EntityQuery.Read("stock/tea")),
                                 (state, query) ->
-                                        Optional.of(machine.queries().call(withoutFile, query)));
+                                        Optional.of(
+                                                machine.queries()
+                                                        .call(withoutFile, ReadTime.ZERO, query)));
 
         assertThat(((Outcome.Rejected<Payload>) outcome.orElseThrow()).rejection())
                 .isInstanceOf(Rejection.NotServing.class);

@@ -3,6 +3,7 @@ package io.ringfence.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
+
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -17,14 +18,17 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Test;
 
 /** How the local replica hands out the timestamps that its leader reserved. */
 class LeaderReservationsTest {
@@ -48,8 +52,10 @@ class LeaderReservationsTest {
     }
 
     private Optional<Outcome<Payload>> ask(long request, OptionalLong clock) {
+        ReadTime time = ReadTime.ZERO.plus(clock.orElse(0));
         return reservations.answer(
-                new ReplicaMessage.RunQuery(request, Index.of(1), take(1), clock, answers.getRef()),
+                new ReplicaMessage.RunQuery(
+                        request, Index.of(1), take(1), time, clock.isPresent(), answers.getRef()),
                 machine);
     }
 

@@ -4,11 +4,14 @@ import static io.ringfence.api.internal.codec.JsonFormat.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.failure;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
 import static io.ringfence.protocol.format.Feature.ORDERED_JSON;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
+
 import ch.qos.logback.classic.Level;
+
 import io.ringfence.CapturedLog;
 import io.ringfence.Counter;
 import io.ringfence.api.Outcome;
@@ -21,24 +24,26 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.Remembered;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.Callable;
-import java.util.concurrent.FutureTask;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Every call into a state machine, with everything that it can throw, and with null results. */
 @Isolated("has a very deep stack, for which each garbage collection stops the JVM for a long time")
@@ -214,8 +219,8 @@ class MachineFailuresTest {
     void aQueryThatThrowsIsRejected(Throwable thrown) {
         for (String method : List.of("decodeCommand", "query", "encodeReply")) {
             faults.throwIn(method, thrown);
-            failure(commands.machine().queries().query(Payload.utf8("get")));
-            failure(events.machine().queries().query(Payload.utf8("get")));
+            failure(commands.machine().queries().query(Payload.utf8("get"), ReadTime.ZERO));
+            failure(events.machine().queries().query(Payload.utf8("get"), ReadTime.ZERO));
             faults.clear();
         }
     }
@@ -224,7 +229,7 @@ class MachineFailuresTest {
     @ValueSource(strings = {"query", "encodeReply"})
     void aQueryWithoutAnAnswerIsRejected(String method) {
         faults.returnNullFrom(method);
-        assertThat(failure(commands.machine().queries().query(Payload.utf8("get"))))
+        assertThat(failure(commands.machine().queries().query(Payload.utf8("get"), ReadTime.ZERO)))
                 .contains(method + " returned null");
     }
 
@@ -250,7 +255,7 @@ class MachineFailuresTest {
         reservations.startEpoch(new ReplicaMessage.ReportResults(Term.of(1), leader.getRef()));
         ReplicaMessage.RunQuery query =
                 new ReplicaMessage.RunQuery(
-                        1, Index.ZERO, Payload.EMPTY, OptionalLong.of(1), answers.getRef());
+                        1, Index.ZERO, Payload.EMPTY, new ReadTime(1, 1), true, answers.getRef());
         Optional<Outcome<Payload>> atOnce = reservations.answer(query, commands.machine());
         if (atOnce.isPresent()) return atOnce.get();
         RouterMessage.Settled settled = new RouterMessage.Settled(1, commands.submit("1"));
@@ -288,7 +293,10 @@ class MachineFailuresTest {
                     List.of(
                             failure(events.apply(refused)),
                             failure(commands.submit("5")),
-                            failure(commands.machine().queries().query(Payload.EMPTY)),
+                            failure(
+                                    commands.machine()
+                                            .queries()
+                                            .query(Payload.EMPTY, ReadTime.ZERO)),
                             failure(decidedWith(events, () -> faults.throwIn("decode", thrown))));
             for (String text : texts) {
                 assertThat(text).hasSizeLessThanOrEqualTo(1_000).contains("🍵... (");

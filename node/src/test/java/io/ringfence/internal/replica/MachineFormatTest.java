@@ -3,9 +3,11 @@ package io.ringfence.internal.replica;
 import static io.ringfence.api.internal.codec.JsonFormat.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
 import static io.ringfence.protocol.format.Feature.ORDERED_JSON;
-import static java.nio.charset.StandardCharsets.UTF_8;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -15,18 +17,21 @@ import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.Remembered;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A state machine's JSON is in the data format that is active at each entry. */
 class MachineFormatTest {
@@ -99,7 +104,7 @@ class MachineFormatTest {
                         List.of(
                                 reply,
                                 ((Remembered.Kept) group.remembered(1)).reply(),
-                                result(machine.queries().query(query)),
+                                result(machine.queries().query(query, ReadTime.ZERO)),
                                 WatchFormat.changes(result(changes)).changes().get(0).what(),
                                 decided.events().get(0),
                                 decided.reply(),

@@ -16,16 +16,19 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
-import java.util.List;
-import java.util.Optional;
+
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
 
 /** A leader's speculative state and a replica's state machine agree on steady time. */
 class MachineStepsTest {
@@ -148,7 +151,7 @@ class MachineStepsTest {
     void queriesAndTimersSeeBothTimes() {
         submit("timer");
         step(DAY_MILLIS);
-        assertThat(machine.queries().query(json("")).orElseThrow())
+        assertThat(machine.queries().query(json(""), ReadTime.ZERO).orElseThrow())
                 .isEqualTo(json("86401000 1000"));
         DecidingState<?> deciding = (DecidingState<?>) leader;
         Entry fired =

@@ -1,6 +1,7 @@
 package io.ringfence.internal.replica;
 
 import static io.ringfence.internal.replica.Messages.entry;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,13 +23,16 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.SessionLimits;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Test;
 
 /** The user's state machine at one position of the log. */
 class MachineTest {
@@ -62,7 +66,7 @@ class MachineTest {
     void anExceptionIsTheCommandsResult() {
         apply(entry(1, 1, "7"));
         assertThat(apply(entry(1, 2, "x"))).isEqualTo(failed("For input string: \"x\""));
-        assertThat(machine.queries().query(Payload.utf8("get")))
+        assertThat(machine.queries().query(Payload.utf8("get"), ReadTime.ZERO))
                 .isEqualTo(new Outcome.Done<>(Payload.utf8("7"), EntryId.of(1, 2)));
     }
 
@@ -75,20 +79,21 @@ class MachineTest {
     @Test
     void anOversizedReplyIsNotARejectionBecauseTheCommandIsApplied() {
         assertThat(apply(entry(1, 1, "1234"))).isInstanceOf(Outcome.Unknown.class);
-        assertThat(machine.queries().query(Payload.utf8("get")))
+        assertThat(machine.queries().query(Payload.utf8("get"), ReadTime.ZERO))
                 .isEqualTo(failed("the answer of 4 bytes is larger than a reply may be, 3"));
     }
 
     @Test
     void aQueryOnWhichTheMachineThrowsFails() {
-        assertThat(machine.queries().query(Payload.utf8("x"))).isEqualTo(failed("no query: x"));
+        assertThat(machine.queries().query(Payload.utf8("x"), ReadTime.ZERO))
+                .isEqualTo(failed("no query: x"));
     }
 
     @Test
     void aNewInstanceIsBeforeTheFirstEntry() {
         apply(entry(1, 1, "7"));
         assertThat(machine.reset().applied()).isEqualTo(EntryId.ZERO);
-        assertThat(machine.reset().queries().query(Payload.utf8("get")))
+        assertThat(machine.reset().queries().query(Payload.utf8("get"), ReadTime.ZERO))
                 .isEqualTo(new Outcome.Done<>(Payload.utf8("0"), EntryId.ZERO));
     }
 
@@ -108,7 +113,7 @@ class MachineTest {
     }
 
     private Outcome<Payload> get() {
-        return machine.queries().query(Payload.utf8("get"));
+        return machine.queries().query(Payload.utf8("get"), ReadTime.ZERO);
     }
 
     @Test

@@ -8,6 +8,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.JournalProtocol;
+
 import io.ringfence.internal.context.DataOwnership;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -16,13 +17,15 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Term;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import io.ringfence.protocol.leader.ReadTime;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 class OwnedReplicaTest {
     private final ActorTestKit kit = ActorTestKit.create();
@@ -93,7 +96,7 @@ class OwnedReplicaTest {
         kit.spawn(OwnedReplica.create(CompletableFuture::new, held -> whileOwned(), siblings))
                 .tell(
                         new ReplicaMessage.RunQuery(
-                                7, Index.of(1), Payload.EMPTY, OptionalLong.empty(), leader.ref()));
+                                7, Index.of(1), Payload.EMPTY, ReadTime.ZERO, false, leader.ref()));
 
         assertThat(leader.receiveMessage().outcome().toString()).contains("NotServing", "lock");
     }

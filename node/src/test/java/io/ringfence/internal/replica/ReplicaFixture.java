@@ -6,9 +6,12 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+
 import ch.qos.logback.classic.Level;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.CapturedLog;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
@@ -41,14 +44,15 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Roster;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.PendingEffects;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.session.Sessions;
+
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
@@ -213,7 +217,8 @@ public final class ReplicaFixture implements AutoCloseable {
                         1,
                         Index.of(index),
                         Payload.utf8("get"),
-                        OptionalLong.empty(),
+                        ReadTime.ZERO,
+                        false,
                         ear.getRef()));
         Outcome<Payload> outcome = ear.receiveMessage().outcome();
         return ((Outcome.Done<Payload>) outcome).result().utf8();

@@ -4,8 +4,10 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.message.Local.Propose;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.Message;
-import java.util.List;
+
 import org.pcollections.TreePMap;
+
+import java.util.List;
 
 /**
  * The requests that wait for the timers that are due, for their entities to be loaded, or for the
@@ -75,6 +77,11 @@ public record DeferredRequests(
         return all.firstKey() <= roundEnd
                 ? this
                 : new DeferredRequests(all, bytes, all.lastKey(), nowMillis, heldUntilMillis);
+    }
+
+    /** The time of the current round, or that time if none is in progress. */
+    long stampMillis(long nowMillis) {
+        return isEmpty() ? nowMillis : inRound(nowMillis).roundMillis();
     }
 
     Request first() {

@@ -22,8 +22,11 @@ public sealed interface LeaderAction {
     /** Reject the request, which is certainly not applied. */
     record Reject(long request, Rejection rejection) implements LeaderAction {}
 
-    /** The read may run once the local replica has applied all entries up to {@code at}. */
-    record AllowRead(long request, Index at) implements LeaderAction {}
+    /**
+     * The read may run once the local replica has applied all entries up to {@code at}. No later
+     * entry of this leader is stamped before {@code time}.
+     */
+    record AllowRead(long request, Index at, ReadTime time) implements LeaderAction {}
 
     /** The membership is as requested, since entry {@code at}, which may predate the request. */
     record RespondMembers(long request, Members members, EntryId at) implements LeaderAction {}

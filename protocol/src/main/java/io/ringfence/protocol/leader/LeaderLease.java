@@ -11,6 +11,7 @@ import io.ringfence.protocol.message.Local.LeaseRead;
 import io.ringfence.protocol.message.Message.HoldVote;
 import io.ringfence.protocol.message.Response.VoteHeld;
 import io.ringfence.protocol.replica.SafetyRules;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -86,9 +87,10 @@ final class LeaderLease {
      */
     void onLeaseRead(LeaderStep step, LeaseRead m) {
         boolean leads = step.state().phase() == LeaderPhase.SERVING;
-        if (leads && isHeld(step, rules.readAt(step.state().clock().moment(), m))) {
-            Index commit = step.replication().commitIndex();
-            step.act(new LeaderAction.AllowRead(m.request(), commit));
+        Moment now = rules.readAt(step.state().clock().moment(), m);
+        if (leads && isHeld(step, now)) {
+            Index last = step.replication().log().lastId().index();
+            reads.allow(step, m.request(), last, LeaderReads.time(step.state(), now.nowMillis()));
             become(step, step.state().reads().lease().answering());
         } else {
             reads.onRead(step, new Local.Read(m.request()));

@@ -7,8 +7,10 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.Standing;
+import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.Read;
 import io.ringfence.protocol.replica.SafetyRules;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -47,8 +49,10 @@ final class LeaderReads {
 
     /** The round is numbered after the reads arrived, so no earlier response can confirm it. */
     private void start(LeaderStep step) {
-        Index commit = step.replication().commitIndex();
-        step.become(step.state().with(step.state().reads().started(commit)));
+        Index last = step.replication().log().lastId().index();
+        step.become(
+                step.state()
+                        .with(step.state().reads().started(last, time(step.state(), step.now()))));
         for (Progress p : step.replication().progress().values()) {
             LeaderAppends.heartbeat(step, p);
         }
@@ -61,10 +65,40 @@ final class LeaderReads {
         if (!reads.inFlight() || step.state().phase() != LeaderPhase.SERVING) return;
         if (!rules.readIsConfirmed(reads.round(), confirmedByQuorum(step))) return;
         for (long request : Reads.Chain.toList(reads.confirming())) {
-            step.act(new LeaderAction.AllowRead(request, reads.at()));
+            allow(step, request, reads.last(), reads.time());
         }
         step.become(step.state().with(reads.answered()));
         if (reads.waiting() != null) start(step);
+    }
+
+    /** The earliest time that the leader's next entry can have, at that monotonic time. */
+    static ReadTime time(LeaderState s, long nowMillis) {
+        Replication r = s.replication().orElseThrow();
+        long millis =
+                Math.max(r.log().stampMillis(), r.deferred().stampMillis(r.clock().at(nowMillis)));
+        return new ReadTime(millis, millis - r.log().stepsMillis());
+    }
+
+    /**
+     * Allows a read at a time that was taken before the epoch was confirmed, so that no later
+     * leader had written by then. The read does not see the entries that are still in flight, and
+     * so takes effect before them: otherwise it could find a pass expired that one of them has
+     * renewed.
+     *
+     * @param last the last index of the log at that time
+     */
+    void allow(LeaderStep step, long request, Index last, ReadTime time) {
+        Log log = step.replication().log();
+        Index at = last.min(step.replication().commitIndex());
+        ReadTime allowed = time;
+        if (rules.readPrecedesEntry(at, last)) {
+            long nextMillis = log.stampAt(at.next());
+            allowed =
+                    new ReadTime(
+                            Math.min(time.timeMillis(), nextMillis),
+                            Math.min(time.steadyMillis(), nextMillis - log.stepsMillis(at.next())));
+        }
+        step.act(new LeaderAction.AllowRead(request, at, allowed));
     }
 
     private Round confirmedByQuorum(LeaderStep step) {

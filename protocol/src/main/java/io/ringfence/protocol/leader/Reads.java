@@ -2,6 +2,7 @@ package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Round;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,11 +12,13 @@ import java.util.List;
  *
  * @param round the round that started last
  * @param confirming the reads that wait for that round; null once it is confirmed
- * @param at the commit index when that round started
+ * @param last the last index of the log when that round started
+ * @param time when that round started
  * @param waiting the reads that arrived after it started; null if none
  * @param lease allows reads without a round
  */
-public record Reads(Round round, Chain confirming, Index at, Chain waiting, ReadLease lease) {
+public record Reads(
+        Round round, Chain confirming, Index last, ReadTime time, Chain waiting, ReadLease lease) {
     /** A list that grows at its head. */
     record Chain(long request, Chain earlier) {
         static List<Long> toList(Chain chain) {
@@ -25,26 +28,27 @@ public record Reads(Round round, Chain confirming, Index at, Chain waiting, Read
         }
     }
 
-    static final Reads NONE = new Reads(Round.ZERO, null, Index.ZERO, null, ReadLease.NONE);
+    static final Reads NONE =
+            new Reads(Round.ZERO, null, Index.ZERO, ReadTime.ZERO, null, ReadLease.NONE);
 
     boolean inFlight() {
         return confirming != null;
     }
 
     Reads plus(long request) {
-        return new Reads(round, confirming, at, new Chain(request, waiting), lease);
+        return new Reads(round, confirming, last, time, new Chain(request, waiting), lease);
     }
 
-    Reads started(Index commit) {
-        return new Reads(round.next(), waiting, commit, null, lease);
+    Reads started(Index nowLast, ReadTime now) {
+        return new Reads(round.next(), waiting, nowLast, now, null, lease);
     }
 
     Reads answered() {
-        return new Reads(round, null, at, waiting, lease);
+        return new Reads(round, null, last, time, waiting, lease);
     }
 
     Reads with(ReadLease lease) {
-        return new Reads(round, confirming, at, waiting, lease);
+        return new Reads(round, confirming, last, time, waiting, lease);
     }
 
     public List<Long> all() {

@@ -344,6 +344,11 @@ public class SafetyRules extends SnapshotSafetyRules {
         return !confirmedByQuorum.isBefore(asked);
     }
 
+    /** A read does not get a later time than the first entry that it does not see. */
+    public boolean readPrecedesEntry(Index seen, Index last) {
+        return seen.isBefore(last);
+    }
+
     /** Only the current voters confirm a read, because they may have elected another leader. */
     public Members readVoters(Members now, Founding founding) {
         return now;

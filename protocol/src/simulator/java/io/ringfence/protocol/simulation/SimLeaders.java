@@ -10,6 +10,7 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -164,6 +165,7 @@ final class SimLeaders {
             clients.onRejected(a);
             ledger.onOutcome(a.request(), "rejected");
         } else if (action instanceof LeaderAction.AllowRead a) {
+            world.times().onQuery(n, a);
             n.reads.add(new SimNode.WaitingRead(a.request(), a.at()));
             clients.answerReads(n);
         } else if (action instanceof LeaderAction.RespondMembers a) {

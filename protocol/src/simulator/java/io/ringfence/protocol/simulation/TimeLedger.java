@@ -6,7 +6,10 @@ import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Quorum;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SteadyTime;
+import io.ringfence.protocol.Term;
+import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.LeaderState;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.leader.Replication;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
@@ -14,6 +17,7 @@ import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.ClockReading;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +75,7 @@ final class TimeLedger {
     private final Map<SimNode, Map<ReplicaId, Heard>> heard = new HashMap<>();
     private final Map<SimNode, Long> deferredSinceMillis = new HashMap<>();
     private final Map<ReplicaId, Long> everAheadMillis = new TreeMap<>();
+    private final Map<Term, ReadTime> lastQuery = new TreeMap<>();
     private final Map<String, Long> counts = new TreeMap<>();
 
     /** How far a majority of the wall clocks has ever been ahead of real time. */
@@ -124,6 +129,26 @@ final class TimeLedger {
         for (Entry entry : r.log().range(first, r.log().lastId().index())) onAppended(n, entry);
     }
 
+    /** Called for each read that a leader allows. */
+    void onQuery(SimNode n, LeaderAction.AllowRead read) {
+        Log log = n.leader.replication().map(Replication::log).orElse(null);
+        if (log == null) return;
+        if (read.at().isBefore(log.lastId().index()) && !read.at().isBefore(log.base().index())) {
+            checkFollows(read.time(), log, read.at().next());
+        }
+        lastQuery.put(n.leader.term(), read.time());
+    }
+
+    private static void checkFollows(ReadTime read, Log log, Index entry) {
+        long stamp = log.stampAt(entry);
+        Ledger.check(
+                read.timeMillis() <= stamp && read.steadyMillis() <= stamp - log.stepsMillis(entry),
+                "a read is not later than a write that it does not see",
+                "read, stamp:",
+                read,
+                stamp);
+    }
+
     private void allowFor(Replication r) {
         long ahead = r.membership().members().quorum().reached(everAheadMillis).orElse(0L);
         majorityAheadMillis = Math.max(majorityAheadMillis, ahead);
@@ -131,6 +156,8 @@ final class TimeLedger {
 
     private void onAppended(SimNode n, Entry entry) {
         Log log = n.leader.replication().orElseThrow().log();
+        ReadTime read = lastQuery.get(entry.epoch());
+        if (read != null) checkFollows(read, log, entry.index());
         Index previous = Index.of(entry.index().value() - 1);
         Link last = links.get(log.idAt(previous).orElseThrow());
         long real = world.hosts().realMillis();

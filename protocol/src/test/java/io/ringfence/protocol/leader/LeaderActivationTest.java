@@ -8,6 +8,7 @@ import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asVoter;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.EntryId;
@@ -23,11 +24,13 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 
 /** When a release becomes active: by itself, for an operator, or in a partition. */
 class LeaderActivationTest {
@@ -191,8 +194,8 @@ class LeaderActivationTest {
 
         commit();
         leader.on(new Local.Activate(3)).confirmed(R1).confirmed(R2);
-        assertThat(leader.actions(LeaderAction.AllowRead.class))
-                .containsExactly(new LeaderAction.AllowRead(3, Index.of(last)));
+        assertThat(leader.allowedReads())
+                .containsExactly(new LeaderAction.AllowRead(3, Index.of(last), ReadTime.ZERO));
         assertThat(leader.lastIndex()).isEqualTo(last);
     }
 

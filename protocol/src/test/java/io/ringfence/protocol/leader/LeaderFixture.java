@@ -6,6 +6,7 @@ import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.id;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Boundary;
@@ -36,6 +37,7 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.SafetyRules;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -222,6 +224,13 @@ public final class LeaderFixture {
 
     public LeaderFixture mark(long request) {
         return on(new Local.MarkSnapshot(request));
+    }
+
+    /** The reads that the last step has allowed, without their times. */
+    List<LeaderAction.AllowRead> allowedReads() {
+        return actions(LeaderAction.AllowRead.class).stream()
+                .map(read -> new LeaderAction.AllowRead(read.request(), read.at(), ReadTime.ZERO))
+                .toList();
     }
 
     public LeaderFixture read(long request) {

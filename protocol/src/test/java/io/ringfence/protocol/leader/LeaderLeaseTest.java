@@ -5,6 +5,7 @@ import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Index;
@@ -13,9 +14,11 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
-import java.util.List;
+
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 /** A leader answers reads by itself while a quorum holds its votes for it. */
 class LeaderLeaseTest {
@@ -30,16 +33,20 @@ class LeaderLeaseTest {
 
     private void assertByLease(long request, long sinceMillis) {
         leader.leaseRead(request, sinceMillis, 0);
-        assertThat(leader.actions())
-                .isEqualTo(List.of(new LeaderAction.AllowRead(request, Index.of(2))));
+        assertThat(leader.actions()).hasSize(1);
+        assertAllowed(request);
+    }
+
+    private void assertAllowed(long request) {
+        assertThat(leader.allowedReads())
+                .containsExactly(new LeaderAction.AllowRead(request, Index.of(2), ReadTime.ZERO));
     }
 
     private void assertByRound(long request) {
         assertThat(leader.actions(LeaderAction.AllowRead.class)).isEmpty();
         assertThat(leader.sentTo(R3, Message.Append.class)).hasSize(1);
         leader.confirmed(R1).confirmed(R2);
-        assertThat(leader.actions(LeaderAction.AllowRead.class))
-                .isEqualTo(List.of(new LeaderAction.AllowRead(request, Index.of(2))));
+        assertAllowed(request);
     }
 
     @Test

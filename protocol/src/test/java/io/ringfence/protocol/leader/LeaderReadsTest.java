@@ -6,6 +6,7 @@ import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asReadmitted;
 import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Index;
@@ -17,9 +18,11 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
-import java.util.List;
+
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 /** Linearizable reads: a round of confirmation that began after the read arrived. */
 class LeaderReadsTest {
@@ -27,11 +30,39 @@ class LeaderReadsTest {
     private final LeaderFixture leader = LeaderFixture.serving("1/1");
 
     private List<LeaderAction.AllowRead> answered() {
-        return leader.actions(LeaderAction.AllowRead.class);
+        return leader.allowedReads();
     }
 
     private static LeaderAction.AllowRead at(long request, long index) {
-        return new LeaderAction.AllowRead(request, Index.of(index));
+        return new LeaderAction.AllowRead(request, Index.of(index), ReadTime.ZERO);
+    }
+
+    private long allowedMillis() {
+        return leader.actions(LeaderAction.AllowRead.class).get(0).time().timeMillis();
+    }
+
+    @Test
+    void aReadGetsTheTimeAtWhichItsRoundStarted() {
+        long before = LeaderRules.timeMillis(leader.state());
+        leader.after(30).read(1).after(20).confirmed(R1).confirmed(R2);
+        assertThat(allowedMillis()).isEqualTo(before + 30);
+    }
+
+    @Test
+    void aReadIsNotLaterThanAWriteInFlight() {
+        long stamp = LeaderRules.timeMillis(leader.propose(1).state());
+        Round round = leader.after(30).read(2).state().reads().round();
+        leader.acknowledged(asVoter(R1), 2, round).acknowledged(asVoter(R2), 2, round);
+        assertThat(allowedMillis()).isEqualTo(stamp);
+    }
+
+    @Test
+    void aReadSeesAWriteThatIsCommittedDuringItsRound() {
+        long stamp = LeaderRules.timeMillis(leader.propose(1).state());
+        Round round = leader.after(30).read(2).state().reads().round();
+        leader.acknowledged(asVoter(R1), 3, round).acknowledged(asVoter(R2), 3, round);
+        assertThat(answered()).containsExactly(at(2, 3));
+        assertThat(allowedMillis()).isEqualTo(stamp + 30);
     }
 
     @Test
@@ -203,6 +234,6 @@ class LeaderReadsTest {
         two.opened(asVoter(R1), "1/1").opened(asVoter(R2), "1/1");
         two.acknowledged(R1, 2).acknowledged(R2, 2);
         two.read(1).confirmed(R1).confirmed(R2);
-        assertThat(two.actions(LeaderAction.AllowRead.class)).isEqualTo(List.of(at(1, 2)));
+        assertThat(two.allowedReads()).isEqualTo(List.of(at(1, 2)));
     }
 }

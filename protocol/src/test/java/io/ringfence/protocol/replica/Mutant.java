@@ -207,6 +207,14 @@ public enum Mutant {
                     return !confirmedByQuorum.next().isBefore(asked);
                 }
             }),
+    /** A read gets the time of its round, although it does not see an earlier entry. */
+    READ_AFTER_UNSEEN_ENTRY(
+            new SafetyRules() {
+                @Override
+                public boolean readPrecedesEntry(Index seen, Index last) {
+                    return false;
+                }
+            }),
     /** Votes from a quorum are enough to bootstrap a group. */
     FOUND_BY_QUORUM(
             new SafetyRules() {
