@@ -4,6 +4,7 @@ import io.ringfence.http.internal.token.Account;
 import io.ringfence.http.internal.token.TokenDamage;
 import io.ringfence.http.internal.token.TokenFile;
 import io.ringfence.http.internal.token.TokenLine;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * The bearer tokens that a node accepts (RFC 6750), each with its name and rights. A server reads
@@ -42,22 +42,10 @@ public final class Token {
     /**
      * Reads a file with one token per line, as {@code docs/operate/security.md} describes.
      *
-     * @throws IllegalArgumentException if the file is unreadable, invalid or without tokens, or
-     *     looks cut or wrapped
+     * @throws IllegalArgumentException if the file is unreadable, invalid or without tokens
      */
     public static Token read(Path file) {
-        return read(file, Optional.empty());
-    }
-
-    private static Token read(Path file, Optional<TokenFile> earlier) {
         TokenFile content = parse(file);
-        try {
-            TokenDamage.check(content);
-            earlier.ifPresent(before -> TokenDamage.checkChange(before, content));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "the token file " + file + " looks damaged: " + e.getMessage(), e);
-        }
         return new Token(content.tokens(), Optional.of(file), Optional.of(content));
     }
 
@@ -76,21 +64,22 @@ public final class Token {
     }
 
     /**
-     * Like {@link #read(Path)}, and also refuses what looks like a damaged form of these tokens.
+     * For a server, where a damaged file could grant more than the whole one.
      *
+     * @param earlier the tokens that the server has used so far; these at its start
+     * @throws IllegalArgumentException if the file may be cut or wrapped
      * @hidden
      */
-    public Token readAgain() {
-        return read(file.orElseThrow(), content);
-    }
-
-    /**
-     * The number of a last line that may have been cut, although it looks complete.
-     *
-     * @hidden
-     */
-    public OptionalInt doubtfulLine() {
-        return content.map(TokenDamage::doubtfulLine).orElse(OptionalInt.empty());
+    public void requireWhole(Token earlier) {
+        if (content.isEmpty()) return;
+        try {
+            TokenDamage.check(content.get());
+            TokenDamage.checkChange(earlier.content.orElseThrow(), content.get());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "the token file " + file.orElseThrow() + " may be damaged: " + e.getMessage(),
+                    e);
+        }
     }
 
     /**

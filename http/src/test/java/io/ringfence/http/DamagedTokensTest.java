@@ -1,26 +1,17 @@
 package io.ringfence.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import io.ringfence.CapturedLog;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ringfence.http.internal.server.CurrentTokens;
 import io.ringfence.http.internal.token.Account;
 import io.ringfence.http.internal.token.Right;
 import io.ringfence.http.internal.token.TokenDamage;
 import io.ringfence.http.internal.token.TokenFile;
 import io.ringfence.http.internal.token.TokenLine;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,13 +21,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /** Token files that are cut at each byte and wrapped at each blank. */
 class DamagedTokensTest {
     private static final String ADMIN = "5ec2e7a1c09b44d3a6f81b7e20d95c3f7a64e1b8d0c2f935";
     private static final String SHOP = "5ec2e7b83d1f60a7c5e94b2d8f07a316c9e5d4b0f2a87c61";
     private static final String MONITOR = "5ec2e7c6f4a290d8b17e53c0a9d2f648e3b7150c8d4a6f92";
 
-    /** The example of the released manual. */
+    /** An example without its markers. */
     private static final String EXAMPLE =
             "# A token without rights, or with \"all\", is an admin token, and may do everything."
                     + " At least one is required.\n"
@@ -47,7 +48,7 @@ class DamagedTokensTest {
                     MONITOR-TOKEN name=monitor status operate@orders,stock
                     """;
 
-    /** Each cut that cannot be recognized without markers or an earlier file is possible here. */
+    /** Without markers, several cuts of this file would be valid, and grant more. */
     private static final String HARD =
             """
             SHOP-TOKEN name=shop write-keys@orders,stock=shop/eu/ status@orders timestamps@stock
@@ -73,19 +74,13 @@ class DamagedTokensTest {
                 .replace("MONITOR-TOKEN", MONITOR);
     }
 
-    /** The example, also with its placeholders as tokens, and the forms that the text describes. */
-    static Stream<String> severalTokens() {
-        return Stream.of(
-                EXAMPLE,
-                withSecrets(EXAMPLE),
-                withSecrets(EXAMPLE.replace("   name=admin all", "")),
-                withSecrets(EXAMPLE.replace("write-keys=", "write-keys@orders=")));
+    private static String marked(String lines) {
+        return "#BEGIN-TOKENS\n" + lines + "#END-TOKENS\n";
     }
 
     static Stream<String> wholeFiles() {
-        return Stream.concat(
-                severalTokens(),
-                Stream.of(ADMIN + "\n", ADMIN + "\n" + SHOP + "\n", withSecrets(HARD)));
+        String hard = withSecrets(HARD).replace("# " + MONITOR, MONITOR);
+        return Stream.of(marked(withSecrets(EXAMPLE)), marked(hard));
     }
 
     private static List<String> cuts(String whole) {
@@ -150,21 +145,10 @@ class DamagedTokensTest {
     }
 
     @ParameterizedTest
-    @MethodSource("wholeFiles")
-    void noDamageGivesMoreOnARunningNode(String whole) {
-        assertThat(gaining(whole, Optional.of(whole))).isEmpty();
-    }
-
-    @ParameterizedTest
     @Tag("ci")
     @MethodSource("wholeFiles")
     void noDamageOfAFileWithMarkersGivesMoreAtAStart(String whole) {
-        // The manual says to keep no token's line in a comment.
-        String named =
-                whole.replaceAll("(?m)^(\\w+)$", "$1 name=admin all")
-                        .replace("# " + MONITOR, MONITOR);
-        assertThat(gaining("#BEGIN-TOKENS\n" + named + "#END-TOKENS\n", Optional.empty()))
-                .isEmpty();
+        assertThat(gaining(whole, Optional.empty())).isEmpty();
     }
 
     @Test
@@ -178,40 +162,25 @@ class DamagedTokensTest {
         assertThat(gaining(withSecrets(String.join("\n", lines)), Optional.empty())).isEmpty();
     }
 
-    /** Such a cut leaves a file with one token alone, which is the start of the admin token. */
+    @Test
+    void aCutOfPlainTokensLeavesAtLeastSixteenCharacters() {
+        assertThat(gaining(ADMIN + "\n" + SHOP + "\n", Optional.empty()))
+                .flatMap(text -> accepted(text, Optional.empty()))
+                .isNotEmpty()
+                .allMatch(token -> token.secret().length() >= 16);
+    }
+
     @ParameterizedTest
-    @MethodSource("severalTokens")
-    void atAStartTheOnlyGainIsSixteenOrMoreCharactersOfTheAdminToken(String whole) {
-        for (String text : gaining(whole, Optional.empty())) {
-            assertThat(accepted(text, Optional.empty()))
-                    .singleElement()
-                    .satisfies(t -> assertThat(ADMIN).startsWith(t.secret()))
-                    .satisfies(t -> assertThat(t.secret()).hasSizeGreaterThanOrEqualTo(16));
-        }
-    }
-
-    /** ADR 0022 lists these kinds. */
-    @Test
-    void atAStartOnlyDamageThatEqualsAWholeFileGivesMore() {
-        String whole = withSecrets(HARD);
-        List<String> expected = new ArrayList<>(cuts(whole).subList(4, SHOP.length() + 2));
-        for (String end : List.of("=shop/", " status", " timestamps")) {
-            expected.add(whole.substring(0, whole.indexOf(end) + end.length()));
-        }
-        expected.add(whole.replace("for shop", "for\nshop"));
-        expected.add(whole.replace("# " + MONITOR, "#\n" + MONITOR));
-        assertThat(
-                        gaining(whole, Optional.empty()).stream()
-                                .map(t -> t.replace("\r", ""))
-                                .distinct())
-                .containsExactlyInAnyOrderElementsOf(expected);
+    @ValueSource(
+            strings = {"root\na name=a write-keys=shop/\n", "root\n# the\nadmin-of-the-shop\n"})
+    void aNodeRefusesRightsAndCommentsWithoutMarkers(String text) {
+        assertThatThrownBy(() -> new CurrentTokens(read(text)))
+                .hasMessageContainingAll("line 2: ", "#BEGIN-TOKENS", "#END-TOKENS");
     }
 
     @Test
-    void aCutFileWithNewTokensGivesNoMoreThanTheLinesOfTheSameNames() {
-        String whole = withSecrets(HARD);
-        assertThat(gaining(whole, Optional.of(whole.replace("5ec2", "0000"))))
-                .allMatch(t -> t.endsWith("\n"));
+    void aClientNeedsNoMarkers() throws IOException {
+        assertThat(read("s3cret name=shop write-keys=shop/").word()).isEqualTo("s3cret");
     }
 
     @ParameterizedTest
@@ -219,15 +188,17 @@ class DamagedTokensTest {
     void aWholeFileIsReadHoweverItWasSaved(String whole) throws IOException {
         Token expected = read(whole);
         List<String> forms =
-                new ArrayList<>(List.of(whole + "\n\n", whole + "# the end", whole + " "));
-        forms.addAll(List.of(whole.replace("\n", " \n"), whole.replace(" ", "\t")));
-        // The last line of several tokens without names is also a named line that was cut.
-        if (!whole.endsWith(SHOP + "\n")) forms.add(whole.strip());
+                List.of(
+                        whole + "\n\n",
+                        whole + "# the end",
+                        whole.strip(),
+                        whole.replace("\n", " \n"),
+                        whole.replace(" ", "\t"));
         for (String form : forms) {
             for (String saved : List.of(form, "\uFEFF" + form.replace("\n", "\r\n"))) {
                 Token token = read(saved);
                 assertThat(token.hasSameLines(expected)).as(saved).isTrue();
-                assertThat(expected.readAgain().hasSameLines(token)).as(saved).isTrue();
+                token.requireWhole(expected);
             }
         }
     }
@@ -237,54 +208,41 @@ class DamagedTokensTest {
             delimiter = '|',
             textBlock =
                     """
-                    s3cret | n3w-s3cret
                     s3cret; | s3cret;next;
-                    s3cret;next; | next
-                    root;a name=a status; | root;a name=a status;b name=b read-keys=b/
-                    root;a name=a operate@x,y | root;a name=a operate@x
-                    root;a name=a read-keys=a/; | root;a name=a read-keys;
-                    root;a name=a status; | root;a name=a all
-                    root;# a name=a status; | root;a name=a status;
+                    s3cret;next; | next;
+                    s3cret; | [r name=r all;a name=a status;]
+                    [r name=r all;a name=a operate@x,y;] | [r name=r all;a name=a operate@x;]
+                    [r name=r all;a name=a read-keys=a/;] | [r name=r all;a name=a read-keys;]
+                    [r name=r all;# a name=a status;] | [r name=r all;a name=a status;]
                     """)
     void anOrdinaryChangeApplies(String earlier, String next) throws IOException {
-        CurrentTokens tokens = new CurrentTokens(read(earlier.replace(';', '\n')));
-        Token expected = read(next.replace(';', '\n'));
+        CurrentTokens tokens = new CurrentTokens(read(lines(earlier)));
+        Token expected = read(lines(next));
         assertThat(List.of(tokens.reload(), tokens.reload())).containsExactly(false, true);
         assertThat(tokens.get().hasSameLines(expected)).isTrue();
+    }
+
+    /** Brackets stand for the markers, and a semicolon for a line break. */
+    private static String lines(String text) {
+        return text.replace("[", "#BEGIN-TOKENS;").replace("]", "#END-TOKENS;").replace(';', '\n');
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"shop write-keys", "write-keys=sh", "SHOP-TOKEN", "\nSH", "operate"})
     void aCutFileIsRefusedWithItsLineAndANodeKeepsItsTokens(String end) throws IOException {
-        Token whole = read(EXAMPLE);
+        String text = marked(EXAMPLE);
+        Token whole = read(text);
         CurrentTokens tokens = new CurrentTokens(whole);
-        String cut = EXAMPLE.substring(0, EXAMPLE.indexOf(end) + end.length());
-        assertThatThrownBy(() -> read(cut))
-                .hasMessageContaining("looks damaged: line " + cut.lines().count() + ": ");
+        String cut = text.substring(0, text.indexOf(end) + end.length());
+        assertThatThrownBy(() -> new CurrentTokens(read(cut)))
+                .hasMessageContaining("may be damaged: line " + cut.lines().count() + ": ");
         assertThat(List.of(tokens.reload(), tokens.reload())).containsOnly(false);
         assertThat(tokens.get()).isSameAs(whole);
     }
 
     @Test
-    void aRunningNodeRefusesACutThatAStartOnlyWarnsOf() throws IOException {
-        CapturedLog log = new CapturedLog(CurrentTokens.class.getName(), Level.WARN);
-        try (log) {
-            String cut = "root\nold name=a read-keys=a/\nnew name=a read-keys=a/";
-            CurrentTokens running = new CurrentTokens(read(cut + "b/\n"));
-            Token atAStart = read(cut);
-            assertThat(List.of(running.reload(), running.reload())).containsOnly(false);
-            assertThat(new CurrentTokens(atAStart).get()).isSameAs(atAStart);
-        }
-        assertThat(log.lines())
-                .filteredOn(line -> line.contains(directory.toString()))
-                .satisfiesExactly(
-                        line -> assertThat(line).contains("still using the earlier", "line 3: "),
-                        line -> assertThat(line).contains("line 3 of", "has no line break"));
-    }
-
-    @Test
     void aRunningNodeRefusesAWrappedCommentBetweenMarkers() {
-        String whole = "#BEGIN-TOKENS\n" + withSecrets(HARD) + "#END-TOKENS\n";
+        String whole = marked(withSecrets(HARD));
         assertThat(gaining(whole, Optional.of(whole))).isEmpty();
     }
 
@@ -310,7 +268,7 @@ class DamagedTokensTest {
                     2 | #BEGIN-TOKENS;s3cret;#END-TOKENS;
                     """)
     void markersEncloseAllTokensAndEachHasAName(int line, String text) {
-        assertThatThrownBy(() -> read(text.replace(';', '\n')))
+        assertThatThrownBy(() -> new CurrentTokens(read(lines(text))))
                 .hasMessageContainingAll("line " + line + ": ", "-TOKENS");
     }
 

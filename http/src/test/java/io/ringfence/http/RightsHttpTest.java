@@ -112,9 +112,13 @@ class RightsHttpTest {
 
     record Row(String route, List<String> allowed) {}
 
+    private static String tokens(String more) {
+        return "#BEGIN-TOKENS\n" + TOKENS + more + "#END-TOKENS\n";
+    }
+
     @BeforeAll
     static void start() throws IOException {
-        file = Files.writeString(directory.resolve("tokens"), TOKENS);
+        file = Files.writeString(directory.resolve("tokens"), tokens(""));
         group =
                 new HttpGroup(
                         HttpListening.at("127.0.0.1", 0).withToken(Token.read(file)),
@@ -223,12 +227,12 @@ class RightsHttpTest {
     @Test
     void aRevokedOrNarrowedTokenLosesItsWatchAndOthersKeepTheirs() throws IOException {
         String more = "revoked name=r read-keys\nnarrowed name=n read-keys\n";
-        Files.writeString(file, TOKENS + more);
+        Files.writeString(file, tokens(more));
         group.eventually(() -> assertThat(list("narrowed")).isEqualTo(200));
         try (RawClient revoked = watch("revoked");
                 RawClient narrowed = watch("narrowed");
                 RawClient kept = watch("read-keys")) {
-            Files.writeString(file, TOKENS + "narrowed name=n read-keys=x/\n");
+            Files.writeString(file, tokens("narrowed name=n read-keys=x/\n"));
             group.eventually(() -> assertThat(list("revoked")).isEqualTo(401));
             for (RawClient ended : List.of(revoked, narrowed)) ended.readUntil("never sent");
             assertThat(ask("root", "PUT /v1/registry/w", "news").status()).isEqualTo(200);

@@ -6,15 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringfence.http.internal.server.CurrentTokens;
 import io.ringfence.http.internal.token.Account;
 import io.ringfence.http.internal.token.Right;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class TokenTest {
     @Test
@@ -117,7 +119,8 @@ class TokenTest {
             Files.writeString(file, text);
             assertThat(tokens.reload()).as(text).isFalse();
         }
-        Files.writeString(file, "root\ns3cret name=a status\n");
+        Files.writeString(
+                file, "#BEGIN-TOKENS\nroot name=root all\ns3cret name=a status\n#END-TOKENS\n");
         assertThat(List.of(tokens.reload(), tokens.reload(), tokens.reload()))
                 .containsExactly(false, true, false);
         assertThat(tokens.get().account("s3cret").orElseThrow().unrestricted()).isFalse();

@@ -1,10 +1,11 @@
 package io.ringfence.http.internal.server;
 
 import io.ringfence.http.Token;
-import java.util.Optional;
-import java.util.OptionalInt;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
 
 /** The valid tokens, reloaded from their file. One thread reloads, and any may read. */
 public final class CurrentTokens {
@@ -18,13 +19,13 @@ public final class CurrentTokens {
      * @throws IllegalArgumentException when a node cannot use these tokens
      */
     public CurrentTokens(Token first) {
-        this.current = checked(first);
+        this.current = checked(first, first);
         this.lastRead = first;
-        warnIfDoubtful();
     }
 
-    /** See {@link SessionIds} for the reason. */
-    private static Token checked(Token tokens) {
+    /** {@link SessionIds} explains why an admin token is required. */
+    private static Token checked(Token tokens, Token earlier) {
+        tokens.requireWhole(earlier);
         if (!tokens.unrestricted().isEmpty()) return tokens;
         throw new IllegalArgumentException(
                 "the token file %s needs one token that may do everything: add TOKEN name=admin all"
@@ -46,27 +47,14 @@ public final class CurrentTokens {
         if (changed && !lastRead.hasSameLines(before)) return false;
         // Also without a change, so that the next read is compared with the latest comments.
         current = lastRead;
-        if (changed) {
-            LOG.info("read the changed token file {}", current.file().orElseThrow());
-            warnIfDoubtful();
-        }
+        if (changed) LOG.info("read the changed token file {}", current.file().orElseThrow());
         return changed;
-    }
-
-    private void warnIfDoubtful() {
-        OptionalInt line = current.doubtfulLine();
-        if (line.isEmpty()) return;
-        LOG.warn(
-                "line {} of the token file {} has no line break; check that the line is complete,"
-                        + " and add one",
-                line.getAsInt(),
-                current.file().orElseThrow());
     }
 
     private Optional<Token> read() {
         if (current.file().isEmpty()) return Optional.empty();
         try {
-            Token read = checked(current.readAgain());
+            Token read = checked(Token.read(current.file().get()), current);
             lastError = "";
             return Optional.of(read);
         } catch (IllegalArgumentException e) {

@@ -20,19 +20,14 @@ public record TokenFile(String text, List<Entry> entries, int begin, int end) {
      * A line with a token.
      *
      * @param number counted from 1
-     * @param followsWords whether the previous line that is not blank is a comment or has a name
      */
-    record Entry(int number, List<String> words, TokenLine token, boolean followsWords) {
+    record Entry(int number, List<String> words, TokenLine token) {
         boolean isNamed() {
             return words.size() > 1;
         }
 
         String secret() {
             return token.secret();
-        }
-
-        String lastWord() {
-            return words.get(words.size() - 1);
         }
 
         @Override
@@ -47,16 +42,11 @@ public record TokenFile(String text, List<Entry> entries, int begin, int end) {
     public static TokenFile parse(String text) {
         List<String> lines = text.lines().map(String::strip).toList();
         List<Entry> entries = new ArrayList<>();
-        boolean followsWords = false;
         for (int number = 1; number <= lines.size(); number++) {
             String line = lines.get(number - 1);
-            if (line.isEmpty()) continue;
+            if (line.isEmpty() || line.startsWith("#")) continue;
             List<String> words = List.of(line.split("\\s+"));
-            boolean comment = line.startsWith("#");
-            if (!comment) {
-                add(new Entry(number, words, token(line, number), followsWords), entries);
-            }
-            followsWords = comment || words.size() > 1;
+            add(new Entry(number, words, token(line, number)), entries);
         }
         if (entries.isEmpty()) throw new IllegalArgumentException("write one token on each line");
         return new TokenFile(
