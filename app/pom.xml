@@ -80,7 +80,6 @@
         <dependency>
             <groupId>org.bouncycastle</groupId>
             <artifactId>bcpkix-jdk18on</artifactId>
-            <scope>test</scope>
         </dependency>
         <dependency>
             <!-- For "mvn test", which builds no jar that would contain it. -->
@@ -174,6 +173,19 @@
                                         <exclude>META-INF/versions/*/module-info.class</exclude>
                                         <exclude>META-INF/maven/**/pom.xml</exclude>
                                         <exclude>META-INF/MANIFEST.MF</exclude>
+                                    </excludes>
+                                </filter>
+                                <filter>
+                                    <!-- "ringfence secrets" only encodes with it. The JDK does the cryptography. -->
+                                    <artifact>org.bouncycastle:*</artifact>
+                                    <excludes>
+                                        <exclude>META-INF/services/**</exclude>
+                                        <exclude>META-INF/versions/**</exclude>
+                                        <exclude>org/bouncycastle/crypto/**</exclude>
+                                        <exclude>org/bouncycastle/jcajce/provider/**</exclude>
+                                        <exclude>org/bouncycastle/jce/**</exclude>
+                                        <exclude>org/bouncycastle/math/**</exclude>
+                                        <exclude>org/bouncycastle/pqc/**</exclude>
                                     </excludes>
                                 </filter>
                                 <filter>

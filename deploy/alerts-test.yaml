@@ -537,6 +537,17 @@ tests:
         exp_samples:
           - {labels: '{group="h", severity="ticket"}', value: 1}
 
+  - name: a certificate that expires soon is a ticket
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_certificate_remaining_seconds{instance="a", port="nodes"}', values: 86400x70}
+      - {series: 'ringfence_certificate_remaining_seconds{instance="b", port="nodes"}', values: 8640000x70}
+    promql_expr_test:
+      - eval_time: 65m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceCertificateExpires", alertstate="firing"})
+        exp_samples:
+          - {labels: '{instance="a", port="nodes", severity="ticket"}', value: 1}
+
   - name: a rollback holds messages, which is not a blocked outbox
     interval: 1m
     input_series:

@@ -175,6 +175,16 @@ groups:
             directory.
           manual: docs/operate/when-something-is-wrong.md#by-symptom
 
+      - alert: RingfenceCertificateExpires
+        expr: ringfence_certificate_remaining_seconds < 14 * 86400
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            A certificate of {{ $labels.instance }} expires within 14 days, or cannot be read. Renew it: after its
+            expiry the node cannot reconnect or start.
+          manual: docs/operate/security.md#rotation
+
       - alert: RingfenceClockWrong
         expr: max by (cluster, namespace, job, group, peer) (abs(ringfence_peer_clock_difference_seconds) > 2)
         for: 1m

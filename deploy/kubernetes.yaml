@@ -1,6 +1,7 @@
 # Three replicas on Kubernetes. Each replica is a pod with its own volume and embedded PostgreSQL.
 #
-#   kubectl create secret generic ringfence --from-literal=token="$(openssl rand -hex 32)"
+#   ./ringfence secrets secrets --hosts 'ringfence,ringfence.NAMESPACE.svc,*.ringfence-nodes'
+#   kubectl create secret generic ringfence --from-file=secrets/node
 #   kubectl apply -f kubernetes.yaml
 #   ./rollout.sh ringfence      after each later change: applying the file replaces no pod
 #
@@ -61,6 +62,8 @@ spec:
       labels: {app: ringfence}
       annotations:
         prometheus.io/scrape: "true"
+        # Prometheus needs the secret's ca.crt, and the server name "ringfence".
+        prometheus.io/scheme: https
         prometheus.io/port: "8081"
         prometheus.io/path: /metrics
     spec:
@@ -105,8 +108,9 @@ spec:
               value: 0.0.0.0
             - name: RINGFENCE_HTTP_PORT
               value: "8081"
-            - name: RINGFENCE_HTTP_TOKEN_FILE
-              value: /etc/ringfence/token
+            # Mutual TLS between the nodes, and HTTPS with a token for clients.
+            - name: RINGFENCE_SECRETS_DIR
+              value: /etc/ringfence
             - name: RINGFENCE_DATA_DIR
               value: /var/lib/ringfence/replica
           ports:
@@ -114,16 +118,17 @@ spec:
             - {name: http, containerPort: 8081}
           # Liveness must not depend on readiness, or the pods of a group without a quorum would restart endlessly.
           startupProbe:
-            httpGet: {path: /health/alive, port: http}
+            httpGet: {path: /health/alive, port: http, scheme: HTTPS}
             periodSeconds: 2
+            timeoutSeconds: 2
             failureThreshold: 60
           livenessProbe:
-            httpGet: {path: /health/alive, port: http}
+            httpGet: {path: /health/alive, port: http, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /health/ready, port: http}
+            httpGet: {path: /health/ready, port: http, scheme: HTTPS}
             periodSeconds: 2
             timeoutSeconds: 2
           resources:
@@ -131,10 +136,11 @@ spec:
             limits: {memory: 1Gi}
           volumeMounts:
             - {name: data, mountPath: /var/lib/ringfence}
-            - {name: token, mountPath: /etc/ringfence, readOnly: true}
+            - {name: secrets, mountPath: /etc/ringfence, readOnly: true}
       volumes:
-        - name: token
-          secret: {secretName: ringfence}
+        - name: secrets
+          # 288 is the mode 0440: the pod reads the files by its fsGroup.
+          secret: {secretName: ringfence, defaultMode: 288}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

@@ -4,21 +4,26 @@ import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
-import java.util.List;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLSession;
+
+import io.ringfence.api.internal.tls.GuardedEngine;
+
 import scala.Option;
 import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.reflect.ClassTag;
+
+import java.util.List;
+
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 
 /**
  * Closes a TLS connection of Artery on which a record is too long for Akka. Without it such a
  * record, also from a sender without a certificate, keeps a thread of the actor system in an
  * endless loop. Keys, handshakes and checks stay those of the provider that it wraps.
  *
- * <p>The actor systems of a {@link ReplicaHost} use this wrapper. Pass {@link #setup} to actor
- * systems that you create yourself.
+ * <p>The actor systems of a {@link ReplicaHost} use this wrapper. So do all that get their TLS from
+ * {@code ringfence.secrets-dir}. Pass {@link #setup} to other actor systems that you create.
  */
 public final class GuardedTls implements SSLEngineProvider {
     private static final String PROVIDER = "akka.remote.artery.ssl.ssl-engine-provider";

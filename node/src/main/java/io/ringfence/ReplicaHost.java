@@ -19,6 +19,7 @@ import io.ringfence.api.internal.client.Requester;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.internal.Initialization;
+import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.internal.config.ConfigLists;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.Rosters;
@@ -138,6 +139,7 @@ public final class ReplicaHost<C, R> implements Submitter<C, R>, AutoCloseable {
         setup.outboxes().forEach(delivery -> all.forEach(delivery::addTo));
         setup.tables().forEach(this::addTable);
         // These throw for an invalid setup, so they precede all that would have to be released.
+        ClusterPort.check(settings);
         this.place = place(systems.isEmpty() && server.isEmpty());
         this.directory = DataDirectory.open(setup.directory(), place.groups(), place.replica());
         this.database =

@@ -3,12 +3,17 @@ package io.ringfence;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
+
 import com.typesafe.config.Config;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.internal.NodeGroups;
+import io.ringfence.internal.config.CertificateExpiry;
+import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.internal.partition.NodePartitions;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +51,9 @@ public final class Ringfence implements Extension {
     private Ringfence(ActorSystem<?> system) {
         Config config = system.settings().config();
         RingfenceConfig.check(config);
+        ClusterPort.check(config);
+        ClusterPort.warnIfExposed(config);
+        CertificateExpiry.betweenNodes(config).watch(system);
         system.log().info("{}", FailoverBound.of(config));
         this.nodeGroups = new NodeGroups(system);
     }
@@ -55,6 +63,8 @@ public final class Ringfence implements Extension {
      * RingfenceConfig#load}.
      *
      * @throws IllegalArgumentException as {@link RingfenceConfig#check}
+     * @throws io.ringfence.persistence.StartupException if other machines could join the cluster
+     *     without a certificate: see {@code docs/operate/security.md}
      */
     public static Ringfence get(ActorSystem<?> system) {
         return ID.apply(system);

@@ -4,12 +4,16 @@ import static java.util.Map.entry;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.api.internal.LibraryDefaults;
+import io.ringfence.api.internal.tls.ArteryTls;
+import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.internal.config.ConfigLists;
 import io.ringfence.internal.config.ConfigValidator;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.protocol.ReplicaId;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +25,8 @@ import java.util.Set;
  * ones take precedence: system properties, {@code overrides}, {@code application.conf}, the blocks
  * of the chosen profile and of {@code ringfence.actor-system}, {@code ringfence.akka-defaults},
  * every library's {@code reference.conf}. The roles by which nodes find one another's replicas are
- * added to those of the application. For a {@code guest}, Akka's settings are the application's.
+ * added to those of the application. {@code ringfence.secrets-dir} turns on TLS between nodes. For
+ * a {@code guest}, Akka's settings are the application's.
  */
 public final class RingfenceConfig {
     /** The cluster role of a node that hosts a replica, unless that replica is read-only. */
@@ -78,7 +83,8 @@ public final class RingfenceConfig {
                         .withFallback(ConfigFactory.defaultApplication());
         Config reference = LibraryDefaults.all(LIBRARIES);
         Config all = profiled(user, reference).resolve();
-        return withRoles(all);
+        if (GuestConfig.isGuest(all)) return withRoles(all);
+        return withRoles(ClusterPort.withDefaultHost(ArteryTls.withSecrets(all)));
     }
 
     /** The cluster role of the node that hosts a replica. */

@@ -58,6 +58,10 @@ public final class TestSettings {
             ConfigFactory.parseString("ringfence { tick = 50 ms, leader.heartbeat = 500 ms }")
                     .withFallback(REPLICA);
 
+    /** Like {@link #PARTITIONS}, for nodes whose operator has no token, and needs their data. */
+    public static final Config INSPECTED =
+            ConfigFactory.parseString("ringfence.inspector = on").withFallback(PARTITIONS);
+
     /** For a test of what a leader still does while its node leaves. */
     public static final Config LONG_SHUTDOWN =
             ConfigFactory.parseString(

@@ -2,17 +2,21 @@ package io.ringfence.api;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
+
 import com.typesafe.config.Config;
+
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.LibraryDefaults;
 import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.ServiceClient;
 import io.ringfence.api.internal.client.WaitingBytes;
+import io.ringfence.api.internal.tls.ArteryTls;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Kinds;
 import io.ringfence.entity.internal.client.KindClient;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +60,17 @@ public final class RingfenceClient implements Extension {
         Config settings = system.settings().config().getConfig(SETTINGS);
         long frame = system.settings().config().getBytes(FRAME) - ENVELOPE_BYTES;
         this.commandBytesMax = (int) Math.min(settings.getBytes("command-size"), frame);
+    }
+
+    /**
+     * The configuration for the actor system of a service without a replica. If {@code
+     * ringfence.secrets-dir} is set, the result adds mutual TLS with those certificates, as the
+     * nodes use it. A configuration with TLS of its own is unchanged.
+     *
+     * @param config such as the result of {@code ConfigFactory.load()}
+     */
+    public static Config withSecrets(Config config) {
+        return ArteryTls.withSecrets(config);
     }
 
     /**

@@ -4,7 +4,9 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
+
 import com.typesafe.config.Config;
+
 import io.ringfence.GroupHandle;
 import io.ringfence.KeyExpiry;
 import io.ringfence.ReplicaHost;
@@ -16,6 +18,7 @@ import io.ringfence.http.HttpListening;
 import io.ringfence.http.NodeMetrics;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.Peers;
+import io.ringfence.http.tls.PeerIdentity;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.context.ServingText;
 import io.ringfence.internal.runtime.HostPort;
@@ -24,6 +27,10 @@ import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ServingState;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -32,8 +39,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A node in the foreground: a {@link ReplicaHost} with {@link OperatorHttp}. */
 public final class Node {
@@ -64,8 +69,7 @@ public final class Node {
     public int run() throws InterruptedException {
         Config overrides = settings.overrides(settings.seeds(), settings.cluster().toString());
         try (metrics) {
-            boolean clusterTls = ClusterTls.validateAndIsEnabled(RingfenceConfig.load(overrides));
-            SecurityWarnings.warnings(settings, clusterTls).forEach(LOG::warn);
+            PeerIdentity.check(RingfenceConfig.load(overrides));
             HttpListening listening = listening();
             ReplicaSetup<SuiteCommand, SuiteReply> setup =
                     ReplicaSetup.of(settings.group(expiry.machine()), settings.dataDirectory())

@@ -2,10 +2,12 @@ package io.ringfence.app;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+
+import io.ringfence.api.internal.tls.ArteryTls;
 import io.ringfence.http.Token;
 import io.ringfence.http.tls.PemFiles;
+
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,9 +26,6 @@ public record Protection(
     public static final Protection NONE =
             new Protection(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-    private static final String SSL = "akka.remote.artery.ssl.";
-    private static final String FILES = SSL + "rotating-keys-engine.";
-
     public Protection {
         boolean needed = authority.isPresent() || clientAuthority.isPresent();
         if (needed && own.isEmpty()) {
@@ -39,22 +38,9 @@ public record Protection(
     /** The Akka settings for TLS between nodes. */
     Config overrides() {
         if (own.isEmpty() || authority.isEmpty()) return ConfigFactory.empty();
-        return ConfigFactory.parseMap(
-                Map.of(
-                        "akka.remote.artery.transport",
-                        "tls-tcp",
-                        SSL + "ssl-engine-provider",
-                        ClusterTls.PROVIDER,
-                        FILES + "cert-file",
-                        absolute(own.get().certificate()),
-                        FILES + "key-file",
-                        absolute(own.get().key()),
-                        FILES + "ca-cert-file",
-                        absolute(authority.get())),
-                "--tls-cert, --tls-key and --tls-ca");
-    }
-
-    private static String absolute(Path file) {
-        return file.toAbsolutePath().toString();
+        return ArteryTls.settings(
+                own.get().certificate().toFile(),
+                own.get().key().toFile(),
+                authority.get().toFile());
     }
 }

@@ -22,6 +22,7 @@ import io.ringfence.http.internal.server.CurrentTokens;
 import io.ringfence.http.internal.server.Dispatcher;
 import io.ringfence.http.internal.server.Draining;
 import io.ringfence.http.internal.server.Exchanges;
+import io.ringfence.http.internal.server.Exposure;
 import io.ringfence.http.internal.server.GroupPaths;
 import io.ringfence.http.internal.server.Guard;
 import io.ringfence.http.internal.server.Routes;
@@ -30,6 +31,7 @@ import io.ringfence.http.internal.server.TlsEngines;
 import io.ringfence.http.internal.status.NodeReadinessRoutes;
 import io.ringfence.http.internal.status.StatusRoutes;
 import io.ringfence.http.tls.ServerTls;
+import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.machines.Suite;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
@@ -51,13 +53,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Internal: an HTTP server on its own thread. It outlives the actor system of a downed node, so
@@ -104,7 +109,8 @@ public final class HttpServer implements AutoCloseable {
                         HttpSettings.of(config), "registry", group, List.of(), metrics);
         GroupRoutes.addSuite(config, group, routes);
         addDiscovery(group, routes);
-        return listen(config, listening, routes, new Draining(group), metrics);
+        return listen(
+                config, listening, new Served(routes, new Draining(group), Set.of()), metrics);
     }
 
     private static void addDiscovery(Peers peers, Routes routes) {
@@ -200,8 +206,23 @@ public final class HttpServer implements AutoCloseable {
         Routes node = NodeReadinessRoutes.of(groups);
         if (groups.size() > 1) new InitRoute(settings, operated).addTo(node);
         Site site = new GroupPaths(all, node, first);
-        return listen(config, listening, site, new Draining(operated.get(first)), metrics);
+        Served served = new Served(site, new Draining(operated.get(first)), hidden(config, groups));
+        return listen(config, listening, served, metrics);
     }
+
+    /** The built-in state machine has routes for all its data, so it has nothing to hide. */
+    private static Set<String> hidden(Config config, List<HostedGroup<?, ?>> groups) {
+        if (config.getBoolean("ringfence.inspector")) return Set.of();
+        return groups.stream()
+                .filter(group -> !Suite.isMachine(group.machine()))
+                .map(HostedGroup::name)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * @param hidden see {@link Guard}
+     */
+    private record Served(Site site, Draining draining, Set<String> hidden) {}
 
     @SuppressWarnings("unchecked") // the caller checked the state machine
     private static OperatedGroup<SuiteCommand, SuiteReply> asSuite(OperatedGroup<?, ?> group) {
@@ -209,24 +230,30 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private static HttpServer listen(
-            Config config,
-            HttpListening listening,
-            Site site,
-            Draining draining,
-            NodeMetrics metrics) {
+            Config config, HttpListening listening, Served served, NodeMetrics metrics) {
         InetSocketAddress address = new InetSocketAddress(listening.host(), listening.port());
         if (address.isUnresolved()) throw failure(listening, new UnresolvedAddressException());
+        Exposure.check(config, listening, address.getAddress());
         ConnectionSettings settings = ConnectionSettings.of(config);
         Optional<CurrentTokens> tokens = tokens(listening);
         Dispatcher dispatcher =
-                new Dispatcher(new Guard(tokens), BrowserGuard.of(config, listening));
+                new Dispatcher(
+                        new Guard(tokens, served.hidden()), BrowserGuard.of(config, listening));
         Duration reload = config.getDuration("ringfence.http.token-reload");
         Vertx vertx = Vertx.vertx(singleThreadOptions());
         Connections connections = new Connections(vertx, settings.max());
         Exchanges exchanges =
-                new Exchanges(vertx, site, dispatcher, draining, metrics, connections, settings);
+                new Exchanges(
+                        vertx,
+                        served.site(),
+                        dispatcher,
+                        served.draining(),
+                        metrics,
+                        connections,
+                        settings);
         tokens.filter(current -> current.get().file().isPresent())
                 .ifPresent(current -> reloadPeriodically(vertx, current, reload, exchanges));
+        watchCertificate(vertx, listening, metrics);
         io.vertx.core.http.HttpServer server =
                 vertx.createHttpServer(options(settings, listening))
                         .connectionHandler(connections::opened)
@@ -235,7 +262,7 @@ public final class HttpServer implements AutoCloseable {
                         .exceptionHandler(e -> LOG.debug("a connection failed", e));
         try {
             await(server.listen(SocketAddress.inetSocketAddress(address)), START);
-            return new HttpServer(vertx, server, listening, draining);
+            return new HttpServer(vertx, server, listening, served.draining());
         } catch (InterruptedException e) {
             vertx.close();
             Thread.currentThread().interrupt();
@@ -244,6 +271,18 @@ public final class HttpServer implements AutoCloseable {
             vertx.close();
             throw failure(listening, rootCause(e));
         }
+    }
+
+    private static void watchCertificate(
+            Vertx vertx, HttpListening listening, NodeMetrics metrics) {
+        var expiry =
+                new CertificateExpiry(
+                        listening.tls().map(ServerTls::certificate).stream().toList());
+        metrics.certificate(expiry);
+        expiry.warnIfNear();
+        vertx.setPeriodic(
+                CertificateExpiry.INTERVAL.toMillis(),
+                timer -> vertx.executeBlocking(Executors.callable(expiry::warnIfNear)));
     }
 
     private static Optional<CurrentTokens> tokens(HttpListening listening) {

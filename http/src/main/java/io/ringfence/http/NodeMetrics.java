@@ -17,7 +17,9 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.KeyExpiry;
 import io.ringfence.http.internal.message.ClientMemory;
+import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.machines.Suite;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -125,6 +127,14 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
         FunctionCounter.builder("ringfence.http.evictions", memory, ClientMemory::evictions)
                 .description("Bodies and responses of slow clients that the node dropped.")
+                .register(registry);
+    }
+
+    void certificate(CertificateExpiry expiry) {
+        Gauge.builder(CertificateExpiry.METRIC, expiry::remainingSeconds)
+                .baseUnit("seconds")
+                .tag("port", "http")
+                .description(CertificateExpiry.DESCRIPTION)
                 .register(registry);
     }
 

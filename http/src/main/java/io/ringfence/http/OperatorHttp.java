@@ -1,21 +1,28 @@
 package io.ringfence.http;
 
 import com.typesafe.config.Config;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
+import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.http.internal.routes.MachineWatches;
 import io.ringfence.http.internal.server.Routes;
+import io.ringfence.http.tls.PemFiles;
+import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.runtime.Trial;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP server for the operators of an application's groups. It offers the status page, health
@@ -48,16 +55,24 @@ public final class OperatorHttp implements AutoCloseable {
      * replaces its actor system. For {@linkplain ReplicaHost#isTrial a trial}, it listens on a free
      * port of 127.0.0.1, where no client of the real group looks.
      *
-     * @param address the local address to listen on. Any client that reaches it can operate the
-     *     groups; to prevent that, use {@link #start(ReplicaHost, HttpListening)}
+     * <p>If {@code ringfence.secrets-dir} is set, the server uses TLS, and requires the token.
+     * Without a token, routes that show or change the data of your state machines need {@code
+     * ringfence.inspector = on}.
+     *
+     * @param address the local address to listen on
      * @param port 0 for any
      * @throws HttpException if the server cannot listen, for example because the port is in use
+     * @throws io.ringfence.persistence.StartupException if the address is not loopback, and there
+     *     is no token, unless {@code ringfence.trusted-network} is on
      */
     public static OperatorHttp start(ReplicaHost<?, ?> host, String address, int port) {
         return start(host, HttpListening.at(address, port));
     }
 
-    /** Starts the server with TLS, a token, or both. */
+    /**
+     * Starts the server with TLS, a token, or both, in place of those in {@code
+     * ringfence.secrets-dir}.
+     */
     public static OperatorHttp start(ReplicaHost<?, ?> host, HttpListening listening) {
         PrometheusMeterRegistry registry =
                 host.metrics().stream()
@@ -67,7 +82,19 @@ public final class OperatorHttp implements AutoCloseable {
                         .findFirst()
                         .orElseGet(() -> new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
         Config config = host.system().settings().config();
-        return start(host, listening, config, NodeMetrics.of(registry), Optional.empty());
+        HttpListening secured =
+                Secrets.of(config)
+                        .map(files -> secured(listening, files, config))
+                        .orElse(listening);
+        return start(host, secured, config, NodeMetrics.of(registry), Optional.empty());
+    }
+
+    private static HttpListening secured(HttpListening given, Secrets secrets, Config config) {
+        PemFiles own = new PemFiles(secrets.certificate().toPath(), secrets.key().toPath());
+        Duration reload = config.getDuration("ringfence.http.tls-reload");
+        return given.withToken(given.token().orElseGet(() -> Token.read(secrets.token().toPath())))
+                .withTls(
+                        given.tls().orElseGet(() -> ServerTls.read(own, Optional.empty(), reload)));
     }
 
     private static Stream<MeterRegistry> parts(MeterRegistry registry) {

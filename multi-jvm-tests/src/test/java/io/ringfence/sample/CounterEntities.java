@@ -2,6 +2,8 @@ package io.ringfence.sample;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.typesafe.config.ConfigFactory;
+
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
@@ -13,6 +15,7 @@ import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.Database;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -103,6 +106,7 @@ public final class CounterEntities {
         var group = Group.of("counters", new Counter()).withVoters("r1", "r2", "r3");
         var setup =
                 ReplicaSetup.of(group, Path.of(arguments[0]))
+                        .withOverrides(ConfigFactory.parseString("ringfence.inspector = on"))
                         .withMetrics(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
         if (arguments.length > 3) {
             setup = setup.withDatabase(new Database(arguments[3], arguments[4], arguments[5]));

@@ -1,5 +1,7 @@
 package io.ringfence.sample;
 
+import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.Group;
 import io.ringfence.Ledger;
 import io.ringfence.Ledger.Command;
@@ -11,6 +13,7 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -70,7 +73,10 @@ public final class LedgerNode {
                         DeliveryPolicy.DEFAULT.withAttempts(1),
                         LedgerNode::deliver);
         var host =
-                ReplicaSetup.of(group, Path.of(arguments[0])).withOutbox(machine, credits).start();
+                ReplicaSetup.of(group, Path.of(arguments[0]))
+                        .withOverrides(ConfigFactory.parseString("ringfence.inspector = on"))
+                        .withOutbox(machine, credits)
+                        .start();
         OperatorHttp.start(host, "127.0.0.1", Integer.parseInt(arguments[1]));
         LedgerNode node = new LedgerNode(host.partitioned(group));
         BufferedReader in =

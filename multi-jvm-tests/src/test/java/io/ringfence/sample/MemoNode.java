@@ -3,7 +3,9 @@ package io.ringfence.sample;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
+
 import io.ringfence.Group;
 import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaSetup;
@@ -17,6 +19,7 @@ import io.ringfence.entity.Migration;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.table.StateTable;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -139,7 +142,11 @@ public final class MemoNode<S extends MemoNode.Versioned> {
                 StateTable.of("memos", type, pool)
                         .withHistory(Duration.ofDays(1))
                         .withHandler(MemoNode::copy);
-        var host = ReplicaSetup.of(group, Path.of(arguments[0])).withTable(group, table).start();
+        var host =
+                ReplicaSetup.of(group, Path.of(arguments[0]))
+                        .withOverrides(ConfigFactory.parseString("ringfence.inspector = on"))
+                        .withTable(group, table)
+                        .start();
         MemoNode<S> node = new MemoNode<>(host.partitioned(group), host.entities(type));
         HttpServer server =
                 HttpServer.create(

@@ -27,6 +27,7 @@ import io.ringfence.entity.internal.EntityStorage;
 import io.ringfence.entity.internal.store.EntityDirectory;
 import io.ringfence.internal.compat.LaterCommands;
 import io.ringfence.internal.compat.SingletonPlaceholder;
+import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.internal.config.GroupValidator;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.NodeAddress;
@@ -422,6 +423,14 @@ public final class NodeGroups {
         MeterFactory own = meterFactory.with("replica", settings.replica().name());
         if (started.isEmpty()) {
             FailoverGauges.register(meterFactory, FailoverBound.of(system.settings().config()));
+            meterFactory
+                    .with("port", "nodes")
+                    .gauge(
+                            CertificateExpiry.METRIC,
+                            "seconds",
+                            CertificateExpiry.DESCRIPTION,
+                            CertificateExpiry.betweenNodes(system.settings().config())
+                                    ::remainingSeconds);
             HeapGauges.register(own, NodeHeap.of(system)::reading, NodeDisk.of(system)::level);
         }
         LaterCommands laterCommands = LaterCommands.of(machine);

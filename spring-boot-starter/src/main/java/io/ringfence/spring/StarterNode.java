@@ -3,16 +3,23 @@ package io.ringfence.spring;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
+
 import io.ringfence.Group;
 import io.ringfence.ReplicaSetup;
+import io.ringfence.api.internal.tls.ArteryTls;
+import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.Token;
+import io.ringfence.http.tls.PeerIdentity;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.partition.RestoreMark;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
+
+import org.springframework.util.FileSystemUtils;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.springframework.util.FileSystemUtils;
 
 /**
  * Where this node runs and keeps its data, by the settings. Closing it deletes a temporary
@@ -42,6 +48,7 @@ final class StarterNode implements AutoCloseable {
                     "ringfence.voters",
                     "ringfence.join",
                     "ringfence.reader",
+                    Secrets.SETTING,
                     "akka.remote.artery.bind",
                     ADDRESS + "hostname",
                     ADDRESS + "port",
@@ -49,6 +56,7 @@ final class StarterNode implements AutoCloseable {
 
     private final Config given;
     private final Config node;
+    private final boolean hasSecrets;
     private final Optional<Path> temporary;
     private final String replica;
     private final List<String> voters;
@@ -69,6 +77,7 @@ final class StarterNode implements AutoCloseable {
                 given.withFallback(SpringSettings.STARTER)
                         .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
         this.node = own.getConfig("ringfence.node");
+        this.hasSecrets = Secrets.of(own).isPresent();
         List<String> named = own.getStringList("ringfence.voters");
         String id = own.getString("ringfence.replica");
         this.replica = id.isEmpty() ? "r1" : id;
@@ -174,7 +183,9 @@ final class StarterNode implements AutoCloseable {
     /** Spring closes the host after the requests in flight, so the setup has no shutdown hook. */
     <C, R> ReplicaSetup<C, R> setup(Group<?, C, R> first) {
         Config overrides =
-                given.withoutPath("ringfence.node")
+                tlsBetweenNodes()
+                        .withFallback(given)
+                        .withoutPath("ringfence.node")
                         .withoutPath("ringfence.voters")
                         .withFallback(page());
         ReplicaSetup<C, R> setup =
@@ -196,11 +207,30 @@ final class StarterNode implements AutoCloseable {
                                 url, node.getString("jdbc-user"), node.getString("jdbc-password")));
     }
 
+    private Config tlsBetweenNodes() {
+        Optional<Path> authority = path("tls-ca");
+        if (authority.isEmpty()) return ConfigFactory.empty();
+        PemFiles own = own().orElseThrow(StarterNode::incompleteTls);
+        PeerIdentity.check(own, authority.get());
+        return ArteryTls.settings(
+                own.certificate().toFile(), own.key().toFile(), authority.get().toFile());
+    }
+
+    private Optional<PemFiles> own() {
+        if (path("tls-cert").isPresent() != path("tls-key").isPresent()) throw incompleteTls();
+        return path("tls-cert").map(file -> new PemFiles(file, path("tls-key").orElseThrow()));
+    }
+
+    private static StartupException incompleteTls() {
+        return new StartupException(
+                "TLS needs both ringfence.node.tls-cert and ringfence.node.tls-key");
+    }
+
     /** The pages of the other nodes link to this one. */
     private Config page() {
         if (node.getInt("http-port") < 1) return ConfigFactory.empty();
         String url =
-                (path("tls-cert").isPresent() ? "https://" : "http://")
+                (hasSecrets || own().isPresent() ? "https://" : "http://")
                         + new HostPort(host(), node.getInt("http-port"))
                         + "/";
         return ConfigFactory.parseMap(Map.of("ringfence.status.page", url));
@@ -209,20 +239,9 @@ final class StarterNode implements AutoCloseable {
     /** Empty if there is no server for operators. */
     Optional<HttpListening> listening(Duration tlsReload) {
         if (node.getInt("http-port") < 0) return Optional.empty();
-        if (path("tls-cert").isPresent() != path("tls-key").isPresent()
-                || (path("http-client-ca").isPresent() && path("tls-cert").isEmpty())) {
-            throw new StartupException(
-                    "TLS needs both ringfence.node.tls-cert and ringfence.node.tls-key");
-        }
+        if (path("http-client-ca").isPresent() && own().isEmpty()) throw incompleteTls();
         Optional<ServerTls> tls =
-                path("tls-cert")
-                        .map(
-                                certificate ->
-                                        ServerTls.read(
-                                                new PemFiles(
-                                                        certificate, path("tls-key").orElseThrow()),
-                                                path("http-client-ca"),
-                                                tlsReload));
+                own().map(files -> ServerTls.read(files, path("http-client-ca"), tlsReload));
         return Optional.of(
                 new HttpListening(
                         node.getString("http-host"),

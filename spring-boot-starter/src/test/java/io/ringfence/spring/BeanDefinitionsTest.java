@@ -9,8 +9,7 @@ import io.ringfence.entity.EntityClient;
 import io.ringfence.spring.StarterTest.Guests;
 import io.ringfence.spring.StarterTest.Orders;
 import io.ringfence.spring.StarterTest.Total;
-import java.util.List;
-import java.util.Map;
+
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.generate.ClassNameGenerator;
@@ -30,6 +29,9 @@ import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import org.springframework.javapoet.ClassName;
+
+import java.util.List;
+import java.util.Map;
 
 /** How the starter's beans are defined. No test here starts a replica. */
 class BeanDefinitionsTest {
@@ -159,6 +161,19 @@ class BeanDefinitionsTest {
         starter.withParent(context)
                 .withPropertyValues("ringfence.inspector=on")
                 .run(child -> assertThat(child).hasNotFailed());
+    }
+
+    @Test
+    void aNodeOnANetworkAddressNeedsTls() {
+        ApplicationContextRunner exposed =
+                starter.withBean("guests", Guests.class)
+                        .withPropertyValues("akka.remote.artery.bind.hostname=0.0.0.0");
+
+        assertRefused(exposed, "ringfence.trusted-network = on");
+        assertRefused(exposed.withPropertyValues("ringfence.secrets-dir=none"), "none/tls.key");
+        assertRefused(
+                exposed.withPropertyValues("ringfence.node.tls-ca=ca.pem"),
+                "TLS needs both ringfence.node.tls-cert and ringfence.node.tls-key");
     }
 
     @Test

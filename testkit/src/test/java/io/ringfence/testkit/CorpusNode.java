@@ -2,6 +2,7 @@ package io.ringfence.testkit;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Group;
@@ -16,11 +17,14 @@ import io.ringfence.app.command.Console;
 import io.ringfence.app.command.RingfenceCommand;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
+import io.ringfence.http.Token;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.testkit.Corpus.Role;
 import io.ringfence.testkit.Corpus.Row;
 import io.ringfence.testkit.CorpusClass.Sample;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -114,11 +118,17 @@ final class CorpusNode implements AutoCloseable {
     }
 
     void backup(Path to, String... options) throws IOException {
-        try (OperatorHttp http = OperatorHttp.start(host, "127.0.0.1", 0)) {
+        HttpListening listening = HttpListening.at("127.0.0.1", 0).withToken(Token.of("s3cret"));
+        try (OperatorHttp http = OperatorHttp.start(host, listening)) {
             String url = "--url=http://127.0.0.1:" + http.port();
             run(
                     Stream.concat(
-                                    Stream.of("backup", to.toString(), url, "--timeout=60s"),
+                                    Stream.of(
+                                            "backup",
+                                            to.toString(),
+                                            url,
+                                            "--timeout=60s",
+                                            "--http-token=s3cret"),
                                     Stream.of(options))
                             .toArray(String[]::new));
         }

@@ -20,6 +20,7 @@ import io.ringfence.app.command.data.WatchCommand;
 import io.ringfence.app.command.internal.EntityCommands;
 import io.ringfence.app.command.internal.InitCommand;
 import io.ringfence.app.command.internal.PurgeCommand;
+import io.ringfence.app.command.internal.SecretsCommand;
 import io.ringfence.app.command.local.DemoCommand;
 import io.ringfence.app.command.local.EmptyReplicaCommand;
 import io.ringfence.app.command.local.JournalCommand;
@@ -50,6 +51,7 @@ final class CommandTree {
                     Map.entry("demo", DemoCommand.class),
                     Map.entry("node", NodeCommand.class),
                     Map.entry("init", InitCommand.class),
+                    Map.entry("secrets", SecretsCommand.class),
                     Map.entry("put", PutCommand.class),
                     Map.entry("get", GetCommand.class),
                     Map.entry("delete", KeyCommands.Delete.class),

@@ -3,11 +3,7 @@ package io.ringfence.app.command;
 import static java.util.stream.Collectors.partitioningBy;
 
 import io.ringfence.app.command.support.Exit;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.Callable;
+
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -19,12 +15,19 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
 /** The commands {@code help}, {@code version} and {@code completion}, and the help's layout. */
 final class HelpCommands {
     private static final Set<String> CONNECTION_OPTIONS =
             Set.of(
                     "--url",
                     "--timeout",
+                    "--secrets-dir",
                     "--http-token",
                     "--http-token-file",
                     "--tls-ca",

@@ -2,12 +2,15 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Sink;
+
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -25,6 +28,12 @@ import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.EntityOutbox;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,10 +45,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A service without a replica is the seed, and outlives two changes of the number of partitions.
@@ -159,7 +164,7 @@ class EarlierNodeTest {
                                         "orders",
                                         Order.Moved.class,
                                         (id, next) -> Optional.empty()))
-                        .withOverrides(TestSettings.PARTITIONS)
+                        .withOverrides(TestSettings.INSPECTED)
                         .withNode(node, "127.0.0.1:" + TestPorts.free())
                         .withSeeds("127.0.0.1:" + seed)
                         .start();

@@ -2,10 +2,12 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -22,6 +24,12 @@ import io.ringfence.internal.ReplicaFiles;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.log.Snapshot;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -32,10 +40,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The segments of hosts with PostgreSQL, through restarts and the operator's commands. */
 class EntityStorageTest {
@@ -242,7 +246,7 @@ class EntityStorageTest {
     private ReplicaHost<?, ?> start(String node, Path directory) throws InterruptedException {
         Config joining = ConfigFactory.parseString("ringfence.join = " + !node.equals("r1"));
         return ReplicaSetup.of(group, directory)
-                .withOverrides(joining.withFallback(TestSettings.PARTITIONS))
+                .withOverrides(joining.withFallback(TestSettings.INSPECTED))
                 .withNode(node, "127.0.0.1:" + ports.get(node))
                 .withSeeds("akka://ringfence@127.0.0.1:" + ports.get("r1"))
                 .start();

@@ -2,15 +2,16 @@ package io.ringfence.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
 
 /** A node whose files are not right yet exits with 1, after which a supervisor restarts it. */
 @Timeout(60)
@@ -33,7 +34,7 @@ class LateFilesTest {
                     --http-token-file DIR/none | ''                        | there is no token file
                     --http-token-file DIR/file | ''                        | holds no token
                     --http-token-file DIR/file | null                      | lookup of the secret
-                    --http-token-file DIR/file | t name=a write-keys       | looks damaged: line 1
+                    --http-token-file DIR/file | t name=a write-keys       | may be damaged: line 1
                     --config DIR/none          | ''                        | cannot be read
                     --config DIR/file          | ringfence.node { jdbc-pas | cannot be read
                     --config DIR/file          | a = ${unset}              | cannot be read

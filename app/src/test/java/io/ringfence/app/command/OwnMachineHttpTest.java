@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+
 import com.typesafe.config.ConfigFactory;
+
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
@@ -17,10 +19,19 @@ import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.Outcome;
 import io.ringfence.app.command.support.Exit;
+import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.PromQuery;
+import io.ringfence.http.Token;
 import io.ringfence.http.WatchRoute;
 import io.ringfence.outbox.Outbox;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,6 +41,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,11 +51,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** An application's own state machine over HTTP: its watch, and its outboxes. */
 class OwnMachineHttpTest {
@@ -51,12 +58,14 @@ class OwnMachineHttpTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final PrometheusMeterRegistry METERS =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private static final String TOKEN = "s3cret";
     private static final String PAGE = "https://shop.example";
 
     @TempDir private static Path root;
     private static ReplicaHost<String, String> host;
     private static HostedGroup<String, String> notes;
     private static OperatorHttp http;
+    private static OperatorHttp guarded;
 
     private final Terminal terminal = new Terminal();
 
@@ -115,6 +124,9 @@ class OwnMachineHttpTest {
                         .withoutShutdownHook()
                         .start();
         notes = host.group(group);
+        guarded =
+                OperatorHttp.start(
+                        host, HttpListening.at("127.0.0.1", 0).withToken(Token.of(TOKEN)));
         http =
                 OperatorHttp.start(host, "127.0.0.1", 0)
                         .watch("all", notes, "?", PAGE)
@@ -130,6 +142,7 @@ class OwnMachineHttpTest {
 
     @AfterAll
     static void stop() {
+        guarded.close();
         http.close();
         host.close();
     }
@@ -157,14 +170,11 @@ class OwnMachineHttpTest {
         }
     }
 
+    /** With a token, because the inspector is off. */
     private int run(String... line) {
-        return terminal.run(
-                Map.of(
-                        "RINGFENCE_URL",
-                        "http://127.0.0.1:" + http.port(),
-                        "RINGFENCE_TIMEOUT",
-                        "30s"),
-                line);
+        Map<String, String> environment = new HashMap<>(Terminal.environment(guarded.port()));
+        environment.put("RINGFENCE_HTTP_TOKEN", TOKEN);
+        return terminal.run(environment, line);
     }
 
     @Test
@@ -254,6 +264,8 @@ class OwnMachineHttpTest {
                                             "outbox mails: attempt",
                                             "no ?[31m server");
                         });
+        assertThat(terminal.run(http.port(), "outbox", "list")).isZero();
+        assertThat(terminal.out()).contains("attempt", "inspector = on").doesNotContain("server");
         assertThat(run("outbox", "list")).isZero();
         Matcher next = Pattern.compile("mails +3 +\\d+ +((\\d+/\\d+)\\.0)").matcher(terminal.out());
         assertThat(next.find()).as(terminal.out()).isTrue();

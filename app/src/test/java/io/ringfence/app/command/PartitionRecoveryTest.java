@@ -2,6 +2,7 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Ledger;
@@ -13,6 +14,13 @@ import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.partition.Row;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +31,6 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two of four nodes lose their disks, and with them the table and two of four partitions. The
@@ -231,7 +234,9 @@ class PartitionRecoveryTest {
     }
 
     private void start(String node) throws IOException, InterruptedException {
-        servers.put(node, OperatorHttp.start(hosts.start(node, ""), "127.0.0.1", 0));
+        servers.put(
+                node,
+                OperatorHttp.start(hosts.start(node, "ringfence.inspector = on"), "127.0.0.1", 0));
     }
 
     private void stop(String node) {

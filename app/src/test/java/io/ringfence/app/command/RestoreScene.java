@@ -2,10 +2,12 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -16,6 +18,7 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.StartupException;
+
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +52,7 @@ final class RestoreScene implements AutoCloseable {
     ReplicaSetup<?, ?> setup(String generation, String node, Group<?, ?, ?>... groups) {
         ReplicaSetup<?, ?> setup = ReplicaSetup.of(groups[0], directory(generation, node));
         for (int i = 1; i < groups.length; i++) setup = setup.withGroup(groups[i]);
-        return setup.withOverrides(TestSettings.PARTITIONS)
+        return setup.withOverrides(TestSettings.INSPECTED)
                 .withNode(node, addresses.get(node))
                 .withSeeds(addresses.values().toArray(String[]::new));
     }

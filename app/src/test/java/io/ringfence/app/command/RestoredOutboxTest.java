@@ -3,8 +3,10 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
+
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -16,6 +18,12 @@ import io.ringfence.outbox.Published;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.ReplicaId;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -29,10 +37,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** What an operator sees and does when a group with a read model is copied or recovered. */
 @Tag("release")
@@ -55,7 +59,8 @@ class RestoredOutboxTest {
                                     root.resolve(directory))
                             .withOverrides(
                                     ConfigFactory.parseString(
-                                            "akka.cluster.gossip-interval = 100 ms"))
+                                            "akka.cluster.gossip-interval = 100 ms,"
+                                                    + " ringfence.inspector = on"))
                             .withNode("r1", address)
                             .withSeeds(address)
                             .withoutShutdownHook()

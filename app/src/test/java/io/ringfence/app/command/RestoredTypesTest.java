@@ -2,6 +2,7 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,16 +18,18 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.entity.Entity;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.StartupException;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** One host with PostgreSQL starts other releases on a restored backup of entities. */
 @Tag("ci")
@@ -269,7 +272,7 @@ class RestoredTypesTest {
         Group<?, ?, ?> group = Group.of("cards", release).withPartitions(partitions);
         host =
                 ReplicaSetup.of(group.withVoters("r1"), root.resolve(data))
-                        .withOverrides(TestSettings.PARTITIONS)
+                        .withOverrides(TestSettings.INSPECTED)
                         .withNode("r1", address)
                         .withSeeds(address)
                         .start();

@@ -1,5 +1,9 @@
 package io.ringfence.http.tls;
 
+import com.typesafe.config.Config;
+
+import io.ringfence.api.internal.tls.ArteryTls;
+
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
@@ -21,6 +25,18 @@ public final class PeerIdentity {
             List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
 
     private PeerIdentity() {}
+
+    /**
+     * Checks the PEM files of an actor system, if it has any.
+     *
+     * @hidden
+     */
+    public static void check(Config config) {
+        if (!ArteryTls.usesPemFiles(config)) return;
+        Path certificate = Path.of(config.getString(ArteryTls.CERTIFICATE));
+        Path key = Path.of(config.getString(ArteryTls.KEY));
+        check(new PemFiles(certificate, key), Path.of(config.getString(ArteryTls.AUTHORITY)));
+    }
 
     /**
      * @throws TlsException if nodes could not connect to one another with these files

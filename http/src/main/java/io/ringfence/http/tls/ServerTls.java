@@ -1,13 +1,15 @@
 package io.ringfence.http.tls;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509KeyManager;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A server's TLS configuration. Its files may be replaced at runtime: new connections use them
@@ -51,6 +53,20 @@ public final class ServerTls {
         engine.setUseClientMode(false);
         engine.setNeedClientAuth(clientAuthority.isPresent());
         return engine;
+    }
+
+    /**
+     * @hidden
+     */
+    public boolean requiresClientCertificate() {
+        return clientAuthority.isPresent();
+    }
+
+    /**
+     * @hidden
+     */
+    public Path certificate() {
+        return own.certificate();
     }
 
     /** A key manager for the current content of the files. */

@@ -1,13 +1,20 @@
 package io.ringfence.multijvm.deployment;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.MemberRequests;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.TestCluster;
+
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +26,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the files in {@code deploy}, as far as possible without Kubernetes or systemd. */
 class DeploymentIT {
@@ -151,7 +155,7 @@ class DeploymentIT {
         assertThat(steps)
                 .contains("/opt/ringfence/ringfence.jar")
                 .contains(settings("ringfence.service").get("EnvironmentFile"))
-                .contains(settings("node.env").get("RINGFENCE_HTTP_TOKEN_FILE"));
+                .contains(settings("node.env").get("RINGFENCE_SECRETS_DIR"));
     }
 
     @Test

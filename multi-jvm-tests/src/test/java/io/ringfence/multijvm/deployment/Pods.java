@@ -2,6 +2,8 @@ package io.ringfence.multijvm.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClientAccess;
 import io.ringfence.multijvm.harness.NodeClient;
@@ -10,28 +12,28 @@ import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.TestCluster;
+
+import org.apache.hc.client5.http.classic.methods.HttpGet;
+
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.hc.client5.http.classic.methods.HttpGet;
 
 /** Runs the pods of a manifest as local processes, with local addresses. */
 final class Pods implements AutoCloseable {
     /** The exit code of a JVM after SIGTERM. */
     static final int TERMINATED = 143;
 
-    private static final String TOKEN = "a.token";
-
     private final Manifest manifest;
     private final Path root;
-    private final Path token;
+    private final Path secrets;
+    private final ClientAccess access;
     private final Map<String, String> addresses = new LinkedHashMap<>();
     private final Map<String, Integer> http = new LinkedHashMap<>();
     private final Map<String, NodeProcess> processes = new TreeMap<>();
@@ -43,11 +45,17 @@ final class Pods implements AutoCloseable {
     Pods(Manifest manifest, List<String> pods, Path root) {
         this.manifest = manifest;
         this.root = root;
-        try {
-            this.token = Files.writeString(root.resolve("token"), TOKEN + "\n");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        this.secrets = root.resolve("secrets/node");
+        List<String> line = List.of("secrets", secrets.getParent().toString(), "--hosts=ringfence");
+        NodeProcess writing = NodeProcess.start(line, root.resolve("logs"), "secrets");
+        assertThat(writing.exitCode(TestCluster.FORMING)).as(() -> writing.lastLines(30)).isZero();
+        this.access =
+                ClientAccess.of(
+                        List.of(
+                                "--tls-ca",
+                                secrets.resolve("ca.crt").toString(),
+                                "--http-token-file",
+                                secrets.resolve("token").toString()));
         for (String pod : pods) {
             addresses.put(nameOf(pod), "127.0.0.1:" + Ports.free());
             http.put(pod, Ports.free());
@@ -68,7 +76,7 @@ final class Pods implements AutoCloseable {
         variables.replace("RINGFENCE_BIND", address);
         variables.replace("RINGFENCE_HTTP_HOST", "127.0.0.1");
         variables.replace("RINGFENCE_HTTP_PORT", http.get(pod).toString());
-        variables.replace("RINGFENCE_HTTP_TOKEN_FILE", token.toString());
+        variables.replace("RINGFENCE_SECRETS_DIR", secrets.toString());
         variables.replace("RINGFENCE_DATA_DIR", dataDirectory(pod).toString());
         List<String> words =
                 Stream.concat(
@@ -103,8 +111,7 @@ final class Pods implements AutoCloseable {
     }
 
     NodeClient client(String pod) {
-        List<String> options = List.of("--http-token-file", token.toString());
-        return NodeClient.at(http.get(pod), ClientAccess.of(options));
+        return NodeClient.at(http.get(pod), access);
     }
 
     /** Waits until all probes of the pod succeed. */
@@ -124,8 +131,9 @@ final class Pods implements AutoCloseable {
     }
 
     private boolean passes(String pod, String probe) {
-        String path = manifest.container().at("/" + probe + "/httpGet/path").asText();
-        return status(http.get(pod), path) == 200;
+        JsonNode get = manifest.container().at("/" + probe + "/httpGet");
+        String scheme = get.path("scheme").asText("HTTP").toLowerCase(Locale.ROOT);
+        return status(scheme + "://127.0.0.1:" + http.get(pod) + get.path("path").asText()) == 200;
     }
 
     private void await(String pod, String probe) {
@@ -137,10 +145,9 @@ final class Pods implements AutoCloseable {
     }
 
     /** The status for a probe, which sends no token. */
-    private static int status(int port, String path) {
-        HttpGet request = new HttpGet("http://127.0.0.1:" + port + path);
+    private int status(String url) {
         try {
-            return ClientAccess.of(List.of()).http().send(request, Duration.ofSeconds(3)).status();
+            return access.http().send(new HttpGet(url), Duration.ofSeconds(3)).status();
         } catch (IOException e) {
             return 0;
         }

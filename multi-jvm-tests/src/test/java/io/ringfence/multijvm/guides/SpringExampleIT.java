@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.ringfence.http.Chromium;
 import io.ringfence.multijvm.guides.SpringNode.Response;
 import io.ringfence.multijvm.harness.Await;
@@ -15,6 +16,14 @@ import io.ringfence.multijvm.harness.Terminal;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.persistence.Database;
 import io.ringfence.sample.OwnDatabase;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,12 +40,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * {@code examples/spring-boot} as three fat jars with the manual's YAML, one SQL database and a
@@ -53,9 +56,10 @@ class SpringExampleIT {
             127.0.0.3 jobs-2.jobs
             """;
     private static final String POD =
-            "env REPLICA=r%1$d POD_IP=127.0.0.%1$d java -Djdk.net.hosts.file=hosts-%1$d"
+            "env REPLICA=r%1$d java -Djdk.net.hosts.file=hosts-%1$d"
                     + " -Djava.security.properties=dns.security -jar target/jobs-1.jar"
                     + " --spring.config.import=file:three.yml"
+                    + " --ringfence.node.host=127.0.0.%1$d --ringfence.secrets-dir="
                     + " --ringfence.node.data-dir=ringfence-data/r%1$d";
     private static final int JOBS = 60;
     private static final Map<String, SpringNode> NODES = new ConcurrentHashMap<>();

@@ -2,6 +2,7 @@ package io.ringfence.internal.context;
 
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.protocol.effects.OutboxQueue;
+
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -37,6 +38,11 @@ public final class UpgradeText {
                         ? ""
                         : " (refused lately: " + some(entities, ValueText::of) + ")")
                 + ". Roll forward to a release with these names, which heals them";
+    }
+
+    /** A text that may contain these sentences, without their keys. A key may contain quotes. */
+    public static String withoutKeys(String text) {
+        return text.replaceAll("(?s)( held for | \\(refused lately: )\".*\"", "$1(hidden)");
     }
 
     private static String some(Collection<String> all, UnaryOperator<String> shown) {

@@ -3,6 +3,8 @@ package io.ringfence.app.command.local;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+
+import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.app.Logging;
 import io.ringfence.app.Node;
 import io.ringfence.app.NodeSettings;
@@ -15,21 +17,26 @@ import io.ringfence.app.command.support.LoadedSettings;
 import io.ringfence.http.HttpException;
 import io.ringfence.http.Token;
 import io.ringfence.http.tls.TlsException;
+import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ReplicaId;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
+
 import org.slf4j.LoggerFactory;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 @Command(
         name = "node",
@@ -125,6 +132,13 @@ public final class NodeCommand extends LocalCommand {
     @Mixin private ProtectionOptions protection;
 
     @Option(
+            names = "--trusted-network",
+            description =
+                    "Only trusted processes can reach this node, so it may listen on a network"
+                            + " without TLS between nodes, and without a token.")
+    private boolean trustedNetwork;
+
+    @Option(
             names = "--data-dir",
             paramLabel = "DIR",
             required = true,
@@ -171,10 +185,14 @@ public final class NodeCommand extends LocalCommand {
         NodeSettings settings = validated(this::settings);
         if (stopAtEndOfInput) stopAtEndOfInput();
         try {
-            return new Node(settings, loaded.all()).run();
+            return new Node(settings, trusted(loaded.all())).run();
         } catch (StartupException | HttpException | TlsException e) {
             throw new CommandFailure(Exit.REJECTED, e.getMessage());
         }
+    }
+
+    private Config trusted(Config config) {
+        return trustedNetwork ? config.withValue(ClusterPort.TRUSTED, ON) : config;
     }
 
     private NodeSettings settings() {
@@ -183,9 +201,18 @@ public final class NodeCommand extends LocalCommand {
                     "Missing required option: '--voters=ID', or --join for a replica that joins a"
                             + " group that exists");
         }
-        Config file = loaded.file();
+        Config file = trusted(loaded.file());
         if (join) file = file.withValue("ringfence.join", ON);
         if (reader) file = file.withValue("ringfence.reader", ON);
+        Optional<Secrets> secrets =
+                Optional.ofNullable(protection.secrets)
+                        .map(Secrets::new)
+                        .or(() -> Secrets.of(loaded.options()));
+        if (secrets.isPresent()) {
+            String directory = secrets.get().directory().getPath();
+            file = file.withValue(Secrets.SETTING, ConfigValueFactory.fromAnyRef(directory));
+            protection.defaultTo(secrets.get());
+        }
         return new NodeSettings(
                 ReplicaId.of(replica),
                 voters.stream().map(String::strip).toList(),
@@ -206,6 +233,11 @@ public final class NodeCommand extends LocalCommand {
         int exit = isTyped("--http-token") ? Exit.USAGE : Exit.REJECTED;
         Optional<Token> token = ClientOptions.token(protection.token, protection.tokenFile, exit);
         if (token.isEmpty()) TOKEN_SETTINGS.forEach(this::requireNotNull);
+        try {
+            token.ifPresent(first -> first.requireWhole(first));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(exit, e.getMessage());
+        }
         return token;
     }
 
@@ -238,6 +270,14 @@ public final class NodeCommand extends LocalCommand {
 
     /** The options for a node's token and certificates. */
     static final class ProtectionOptions {
+        @Option(
+                names = "--secrets-dir",
+                paramLabel = "DIR",
+                description =
+                        "The directory that 'ringfence secrets' writes for nodes. It turns on"
+                                + " mutual TLS between nodes, HTTPS and the token.")
+        private File secrets;
+
         @Option(
                 names = "--http-token",
                 paramLabel = "T",
@@ -274,6 +314,15 @@ public final class NodeCommand extends LocalCommand {
                 paramLabel = "FILE",
                 description = "CA that must have signed the certificates of HTTP clients (PEM).")
         private Path clientAuthority;
+
+        /** A certificate in the options is only for HTTP then, unless they also name a CA. */
+        void defaultTo(Secrets files) {
+            if (token == null && tokenFile == null) tokenFile = files.token().toPath();
+            if (certificate != null || key != null) return;
+            certificate = files.certificate().toPath();
+            key = files.key().toPath();
+            if (authority == null) authority = files.authority().toPath();
+        }
 
         /**
          * @throws IllegalArgumentException when the options are inconsistent

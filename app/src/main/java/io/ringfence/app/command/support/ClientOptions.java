@@ -1,19 +1,25 @@
 package io.ringfence.app.command.support;
 
+import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.client.ClientSettings;
 import io.ringfence.http.Token;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.Tls;
 import io.ringfence.http.tls.TlsException;
 import io.ringfence.internal.client.Nodes;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+import java.io.File;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+
 import javax.net.ssl.SSLContext;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** The options of every command that talks to a running node. */
 public final class ClientOptions {
@@ -65,8 +71,18 @@ public final class ClientOptions {
     @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key (PEM).")
     private Path key;
 
+    @Option(
+            names = "--secrets-dir",
+            paramLabel = "DIR",
+            description = "Where to find the token and the CA that 'ringfence secrets' wrote.")
+    private File secrets;
+
+    private Optional<Path> secret(Function<Secrets, File> file) {
+        return Optional.ofNullable(secrets).map(Secrets::new).map(file).map(File::toPath);
+    }
+
     Optional<Token> token() {
-        return token(token, tokenFile);
+        return token(token, tokenFile).or(() -> token(null, secret(Secrets::token).orElse(null)));
     }
 
     /** Like {@link #token(String, Path, int)}, where an invalid token is a usage error. */
@@ -89,7 +105,9 @@ public final class ClientOptions {
     /** Throws a {@link CommandFailure} if a certificate or key file is unusable. */
     SSLContext tls() {
         try {
-            return Tls.context(pair(certificate, key), Optional.ofNullable(authority));
+            return Tls.context(
+                    pair(certificate, key),
+                    Optional.ofNullable(authority).or(() -> secret(Secrets::authority)));
         } catch (IllegalArgumentException | TlsException e) {
             throw new CommandFailure(Exit.USAGE, e.getMessage());
         }

@@ -50,7 +50,7 @@ final class Node {
         }
         ReplicaSetup<?, ?> setup =
                 ReplicaSetup.of(groups.get(names.get(0)), directory)
-                        .withOverrides(settings.withFallback(TestSettings.PARTITIONS))
+                        .withOverrides(settings.withFallback(TestSettings.INSPECTED))
                         .withNode(id, address)
                         .withSeeds(seeds.toArray(String[]::new));
         for (String name : names.subList(1, names.size())) {

@@ -7,6 +7,7 @@ import io.ringfence.ReplicaRole;
 import io.ringfence.benchmarks.load.Directories;
 import io.ringfence.benchmarks.load.Tethered;
 import io.ringfence.benchmarks.ringfence.Entities.Writes;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -238,7 +239,8 @@ final class EntitiesCluster implements AutoCloseable {
         String backup = cluster.path("backup");
         String url = cluster.ask(0, "url").get(0);
         long startNanos = System.nanoTime();
-        cluster.command("backup", "--freeze", backup, "--url", url);
+        cluster.command(
+                "backup", "--freeze", backup, "--url", url, "--http-token", EntitiesHost.TOKEN);
         print("  saved after %.0f s", secondsSince(startNanos));
         for (int node = 0; node < NODES; node++) cluster.wipe(node);
         print("  stopped after %.0f s", secondsSince(startNanos));

@@ -1,6 +1,7 @@
 package io.ringfence.benchmarks.ringfence;
 
 import com.zaxxer.hikari.HikariDataSource;
+
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.Group;
@@ -13,9 +14,12 @@ import io.ringfence.api.Outcome;
 import io.ringfence.benchmarks.load.RandomValues;
 import io.ringfence.benchmarks.load.Site;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.http.HttpListening;
 import io.ringfence.http.OperatorHttp;
+import io.ringfence.http.Token;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.table.StateTable;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -45,6 +49,9 @@ import java.util.zip.CRC32C;
  * line of figures.
  */
 public final class EntitiesHost {
+    /** Without a token the commands would need the inspector, which makes entries larger. */
+    static final String TOKEN = "benchmarks";
+
     /** With its JSON and an id such as {@code value/k1234567}, an entity has 137 bytes. */
     static final int VALUE_BYTES = 111;
 
@@ -92,8 +99,9 @@ public final class EntitiesHost {
         if (Boolean.getBoolean(METRICS_PROPERTY)) {
             setup = setup.withMetrics(new SimpleMeterRegistry());
         }
+        HttpListening listening = HttpListening.at(Site.HOST, 0).withToken(Token.of(TOKEN));
         try (var host = setup.start();
-                var http = OperatorHttp.start(host, Site.HOST, 0)) {
+                var http = OperatorHttp.start(host, listening)) {
             EntitiesHost node = new EntitiesHost(group, host, http.urlAt(Site.HOST));
             BufferedReader input =
                     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -8,6 +8,7 @@ import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.ReplicaId;
+
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -128,7 +129,8 @@ public final class Reports {
 
     private void export() throws IOException, InterruptedException {
         Path file = Path.of(cluster.path("export.jsonl"));
-        cluster.commandInto(file, "export", "value", "--url", url());
+        cluster.commandInto(
+                file, "export", "value", "--url", url(), "--http-token", EntitiesHost.TOKEN);
         try (Stream<String> lines = Files.lines(file)) {
             require(lines.count(), KEYS, "lines");
         }
@@ -148,7 +150,15 @@ public final class Reports {
 
     private void load(Path file) throws IOException, InterruptedException {
         Path output = Path.of(cluster.path("import.out"));
-        cluster.commandInto(output, "import", "value", file.toString(), "--url", url());
+        cluster.commandInto(
+                output,
+                "import",
+                "value",
+                file.toString(),
+                "--url",
+                url(),
+                "--http-token",
+                EntitiesHost.TOKEN);
         print("  %s", Files.readString(output).strip());
     }
 

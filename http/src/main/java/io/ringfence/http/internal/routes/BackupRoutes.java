@@ -11,6 +11,7 @@ import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  */
 record BackupRoutes(HttpSettings settings, OperatedGroup<?, ?> group) {
     void addTo(Routes routes) {
-        routes.on("GET", "/v1/backup", Access.OPERATE, this::backup)
+        routes.on("GET", "/v1/backup", Access.OPERATE_DATA, this::backup)
                 .on("POST", "/v1/snapshot", Access.OPERATE, this::snapshot);
     }
 

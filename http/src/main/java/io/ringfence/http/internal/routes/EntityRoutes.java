@@ -24,6 +24,7 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.protocol.Rejection;
+
 import java.io.ByteArrayOutputStream;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +76,7 @@ public final class EntityRoutes {
     public void addTo(Routes routes) {
         if (hosted.kindNames().isEmpty()) return;
         routes.on("GET", "/v1/entities", Access.INSPECT, request -> kinds())
-                .on("GET", KIND, Access.INSPECT, this::export)
+                .on("GET", KIND, Access.EXPORT, this::export)
                 .on("POST", KIND, Access.ADMIN, this::importLines)
                 .on("PUT", KIND, Access.ADMIN, this::replace)
                 .on("DELETE", KIND, Access.ADMIN, this::delete);

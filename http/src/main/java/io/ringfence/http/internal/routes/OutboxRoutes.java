@@ -18,6 +18,7 @@ import io.ringfence.http.internal.status.StatusJson;
 import io.ringfence.internal.calls.OperatorCall;
 import io.ringfence.internal.calls.OperatorCall.Action;
 import io.ringfence.internal.calls.OutboxChange;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -49,22 +50,22 @@ record OutboxRoutes(Outboxes outboxes) {
 
     void addTo(Routes routes) {
         routes.on("GET", "/v1/outboxes", Access.STATUS, outboxes::list)
-                .on("POST", "/v1/outboxes/accept", Access.OPERATE, outboxes::acceptAll)
-                .on("POST", OUTBOX + "/skip", Access.OPERATE, this::skip)
+                .on("POST", "/v1/outboxes/accept", Access.OPERATE_DATA, outboxes::acceptAll)
+                .on("POST", OUTBOX + "/skip", Access.OPERATE_DATA, this::skip)
                 .on(
                         "POST",
                         OUTBOX + "/accept",
-                        Access.OPERATE,
+                        Access.OPERATE_DATA,
                         (request, name) -> change(request, Action.ACCEPT, name, Optional.empty()))
                 .on(
                         "POST",
                         OUTBOX + "/dead-letters/retry",
-                        Access.OPERATE,
+                        Access.OPERATE_DATA,
                         (request, name) -> change(request, Action.RETRY, name, event(request)))
                 .on(
                         "POST",
                         OUTBOX + "/dead-letters/drop",
-                        Access.OPERATE,
+                        Access.OPERATE_DATA,
                         (request, name) -> change(request, Action.DROP, name, event(request)));
     }
 

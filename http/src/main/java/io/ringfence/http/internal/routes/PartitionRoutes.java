@@ -1,6 +1,7 @@
 package io.ringfence.http.internal.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.ringfence.HostedPartitions;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
@@ -24,6 +25,7 @@ import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ServingState;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +43,8 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
     public void addTo(Routes routes) {
         routes.on("GET", "/v1/partitions", Access.STATUS, this::show)
                 .on("POST", "/v1/partitions/drain", Access.OPERATE, this::drain)
-                .on("POST", "/v1/partitions/snapshot", Access.OPERATE, this::snapshot)
-                .on("POST", "/v1/partitions/freeze", Access.OPERATE, r -> freeze(r, true))
+                .on("POST", "/v1/partitions/snapshot", Access.OPERATE_DATA, this::snapshot)
+                .on("POST", "/v1/partitions/freeze", Access.OPERATE_DATA, r -> freeze(r, true))
                 .on("POST", "/v1/partitions/unfreeze", Access.OPERATE, r -> freeze(r, false))
                 .on("GET", "/v1/backup", Access.OPERATE, this::refuseBackup);
         new OutboxRoutes(new PartitionOutboxes(settings, each())).addTo(routes);

@@ -3,6 +3,7 @@ package io.ringfence.http.internal.server;
 import io.ringfence.http.internal.message.PercentEncoding;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.token.Right;
+
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -21,9 +22,16 @@ public record Access(List<Right> rights, BiConsumer<Request, String> check) {
     public static final Access OPERATE = to(Right.OPERATE);
     public static final Access INSPECT = to(Right.INSPECT);
 
+    /** For an operator's route that shows or changes the data of the state machine. */
+    public static final Access OPERATE_DATA = OPERATE.toData();
+
+    /** Like {@link #INSPECT}, for a route that a token may use while the inspector is off. */
+    public static final Access EXPORT = INSPECT.toData();
+
     /** No right includes this, so that a token gains nothing by an upgrade. */
     public static final Access ADMIN =
-            new Access(List.of(Right.OPERATE), (request, none) -> request.caller().requireAdmin());
+            new Access(List.of(Right.OPERATE), (request, none) -> request.caller().requireAdmin())
+                    .toData();
 
     public static Access to(Right right) {
         return to(right, (request, none) -> "");
@@ -49,6 +57,10 @@ public record Access(List<Right> rights, BiConsumer<Request, String> check) {
     public static Access toSome(Right... rights) {
         List<Right> any = List.of(rights);
         return new Access(any, (request, none) -> request.caller().requireSome(any));
+    }
+
+    private Access toData() {
+        return new Access(rights, check.andThen((request, none) -> request.caller().requireData()));
     }
 
     /** Whether requests are written to the audit log. */

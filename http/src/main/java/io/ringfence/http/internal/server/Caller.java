@@ -5,6 +5,7 @@ import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.token.Account;
 import io.ringfence.http.internal.token.Right;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,17 +25,43 @@ public final class Caller {
     private final Account account;
     private final String group;
     private final Optional<Credential> credential;
+    private final boolean seesData;
     private final List<Need> needs = new ArrayList<>();
 
-    Caller(Account account, String group, Optional<Credential> credential) {
+    Caller(Account account, String group, Credential credential) {
+        this(account, group, Optional.of(credential), true);
+    }
+
+    private Caller(
+            Account account, String group, Optional<Credential> credential, boolean seesData) {
+        this.seesData = seesData;
         this.account = account;
         this.group = group;
         this.credential = credential;
     }
 
     /** A client without a token, where none is required. */
-    static Caller anonymous(String group) {
-        return new Caller(Account.ANONYMOUS, group, Optional.empty());
+    static Caller anonymous(String group, boolean seesData) {
+        return new Caller(Account.ANONYMOUS, group, Optional.empty(), seesData);
+    }
+
+    /** Whether a response may quote the data of the state machine. */
+    boolean seesData() {
+        return seesData;
+    }
+
+    /**
+     * @throws Refusal 403 for a client without a token, while the inspector is off
+     */
+    void requireData() {
+        if (seesData) return;
+        throw new Refusal(
+                Problem.rejected(
+                        403,
+                        "this request shows or changes the data of the group "
+                                + group
+                                + ", and the node has no token: give it one (see"
+                                + " docs/operate/security.md), or set ringfence.inspector = on"));
     }
 
     boolean hasToken() {

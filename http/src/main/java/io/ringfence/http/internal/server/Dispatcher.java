@@ -6,13 +6,15 @@ import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Site.Found;
 import io.ringfence.http.internal.server.Site.Route;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Authorizes a request and passes it to its route. Called on the server's thread. */
 public record Dispatcher(Guard guard, BrowserGuard browsers) {
@@ -90,7 +92,10 @@ public record Dispatcher(Guard guard, BrowserGuard browsers) {
     private static CompletionStage<Response> run(Route route, Request request, Found found) {
         try {
             route.access().check().accept(request, found.name());
-            return route.handler().handle(request, found.name()).exceptionally(Failures::response);
+            CompletionStage<Response> response = route.handler().handle(request, found.name());
+            boolean redacts = !request.caller().seesData() && route.access().equals(Access.STATUS);
+            return (redacts ? response.thenApply(Redaction::of) : response)
+                    .exceptionally(Failures::response);
         } catch (RuntimeException e) {
             return done(Failures.response(e));
         }

@@ -4,8 +4,10 @@ import io.ringfence.http.Token;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.token.Account;
+
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,8 +15,9 @@ import java.util.regex.Pattern;
  * Authenticates a request by its bearer token.
  *
  * @param tokens empty when the node requires none
+ * @param hidden the groups whose data no client gets without a token
  */
-public record Guard(Optional<CurrentTokens> tokens) {
+public record Guard(Optional<CurrentTokens> tokens, Set<String> hidden) {
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
 
     /**
@@ -22,7 +25,8 @@ public record Guard(Optional<CurrentTokens> tokens) {
      * @throws Refusal 401 without a valid token
      */
     Caller caller(Request request, String group, boolean open) {
-        if (tokens.isEmpty() || open) return Caller.anonymous(group);
+        if (tokens.isEmpty() || open)
+            return Caller.anonymous(group, tokens.isEmpty() && !hidden.contains(group));
         Token current = tokens.get().get();
         String presented =
                 bearerToken(request.headers("Authorization"))
@@ -38,7 +42,7 @@ public record Guard(Optional<CurrentTokens> tokens) {
                                         unauthorized(
                                                 "the bearer token is not one that this node"
                                                         + " was given"));
-        return new Caller(account, group, Optional.of(new Caller.Credential(presented, current)));
+        return new Caller(account, group, new Caller.Credential(presented, current));
     }
 
     /** Whether the current tokens still allow the caller's request. */

@@ -1,6 +1,7 @@
-package io.ringfence;
+package io.ringfence.api.internal.tls;
 
 import java.nio.ByteBuffer;
+
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
@@ -12,10 +13,10 @@ import javax.net.ssl.SSLSession;
  * of up to 33 kB. Akka's buffer holds 18 kB, which is enough for any valid TLS record, and Akka
  * retries with the full buffer forever.
  */
-final class GuardedEngine extends SSLEngine {
+public final class GuardedEngine extends SSLEngine {
     private final SSLEngine engine;
 
-    GuardedEngine(SSLEngine engine) {
+    public GuardedEngine(SSLEngine engine) {
         super(engine.getPeerHost(), engine.getPeerPort());
         this.engine = engine;
     }

@@ -1,0 +1,44 @@
+package io.ringfence.http.internal.server;
+
+import com.typesafe.config.Config;
+
+import io.ringfence.http.HttpListening;
+import io.ringfence.http.tls.ServerTls;
+import io.ringfence.internal.config.ClusterPort;
+import io.ringfence.persistence.StartupException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetAddress;
+
+/** Keeps a server without authentication off the network (ADR 0022). */
+public final class Exposure {
+    private static final Logger LOG = LoggerFactory.getLogger(Exposure.class);
+
+    private Exposure() {}
+
+    /**
+     * @param address to which the server is about to bind
+     * @throws StartupException if other machines could use the server without a secret
+     */
+    public static void check(Config config, HttpListening listening, InetAddress address) {
+        if (address.isLoopbackAddress() || config.getBoolean(ClusterPort.TRUSTED)) return;
+        String place = listening.host() + ":" + listening.port();
+        if (listening.token().isEmpty()
+                && listening.tls().filter(ServerTls::requiresClientCertificate).isEmpty()) {
+            throw new StartupException(
+                    "HTTP does not listen at "
+                            + place
+                            + " without a token or client certificates, because any process that"
+                            + " reaches that port could use all routes. "
+                            + ClusterPort.remedy());
+        }
+        if (listening.tls().isEmpty()) {
+            LOG.warn(
+                    "HTTP at {} receives its token without TLS: the token can be read on the"
+                            + " network (see docs/operate/security.md)",
+                    place);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.ringfence.http.internal.server;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+
+import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.Response;
+import io.ringfence.internal.context.UpgradeText;
+import io.ringfence.protocol.effects.Envelope;
+
+/** Removes from a status what quotes users' data: keys of entities, and errors of handlers. */
+final class Redaction {
+    private static final String ERROR =
+            "the leader's log has the error; a token or ringfence.inspector = on shows it here";
+
+    private Redaction() {}
+
+    static Response of(Response status) {
+        if (status.status() != 200) return status;
+        Response redacted = Json.response(200, redacted(Json.read(status.body().toByteArray())));
+        return new Response(200, status.headers(), redacted.body(), status.stream());
+    }
+
+    private static JsonNode redacted(JsonNode json) {
+        if (json instanceof ObjectNode object) {
+            hideError(object);
+            if (object.get("refusedEntities") instanceof ArrayNode keys) keys.removeAll();
+            object.properties().forEach(field -> field.setValue(redacted(field.getValue())));
+        } else if (json instanceof ArrayNode array) {
+            for (int i = 0; i < array.size(); i++) array.set(i, redacted(array.get(i)));
+        }
+        return json.isTextual() ? TextNode.valueOf(UpgradeText.withoutKeys(json.asText())) : json;
+    }
+
+    /** The error of a stopped outbox, and that of held messages, is Ringfence's own text. */
+    private static void hideError(ObjectNode outbox) {
+        if (!outbox.hasNonNull("lastError")
+                || outbox.hasNonNull("stopped")
+                || outbox.path("name").asText().equals(Envelope.HELD)) {
+            return;
+        }
+        String error = outbox.get("lastError").asText();
+        outbox.put("lastError", ERROR);
+        if (!error.isEmpty() && outbox.hasNonNull("problem")) {
+            outbox.put("problem", outbox.get("problem").asText().replace(error, ERROR));
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.ringfence.http.internal.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.status.StatusJson;
+import io.ringfence.internal.context.UpgradeText;
+import io.ringfence.outbox.OutboxStatus;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+class RedactionTest {
+    private static String redacted(Object status) {
+        return Redaction.of(Json.response(200, status)).body().utf8();
+    }
+
+    private static Object outbox(String name, String error) {
+        return StatusJson.outboxes(
+                List.of(
+                        new OutboxStatus(
+                                name, 1, 1, Optional.empty(), 1, true, 3, Optional.of(error))));
+    }
+
+    @Test
+    void theErrorOfAHandlerIsHidden() {
+        assertThat(redacted(Map.of("outboxes", outbox("mails", "no mailbox ann@example.org"))))
+                .contains("mails", "attempt 3 failed", "ringfence.inspector = on")
+                .doesNotContain("ann@");
+    }
+
+    @Test
+    void heldMessagesKeepTheirReasonAndLoseTheirKeys() {
+        String error = "2 messages are held for \"user/ann\", \"user/\"bob\": upgrade r2";
+
+        assertThat(redacted(outbox("messages.held", error)))
+                .contains("2 messages are held", "upgrade r2")
+                .doesNotContain("ann", "bob");
+    }
+
+    @Test
+    void aRollbackNamesNoEntity() {
+        List<String> keys = List.of("user/ann");
+        String text = UpgradeText.rollback(List.of("r1"), List.of("User.mail"), keys);
+
+        assertThat(redacted(Map.of("problems", List.of(text), "refusedEntities", keys)))
+                .contains("User.mail", "Roll forward")
+                .doesNotContain("ann");
+    }
+}
