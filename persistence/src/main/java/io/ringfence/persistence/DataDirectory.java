@@ -27,6 +27,7 @@ import java.util.Properties;
  *   <li>{@code lock}, see {@link DirectoryLock};
  *   <li>{@code replica.properties}, the identity of the replica, written once;
  *   <li>{@code store.properties}, the location of the journal, see {@link StoreRecord};
+ *   <li>{@code acknowledged.properties}, what the replicas rely on in an external database;
  *   <li>{@code postgres}, the embedded database, if there is one.
  * </ul>
  */
