@@ -109,8 +109,8 @@ public final class RingfenceClient implements Extension {
      * Returns the client of a {@link Partitioned} state machine; the same instance for an equal
      * codec. Does not wait for a node. Thread-safe.
      *
-     * @param key the state machine's key function. A partition rejects a command whose key is not
-     *     its own, but would answer a query from the wrong state
+     * @param key the state machine's key function. A partition rejects a command or a query whose
+     *     key is not its own
      * @throws IllegalArgumentException if the name was already requested with too many other codecs
      */
     @SuppressWarnings("unchecked") // the codec is the same, and with it the types
