@@ -5,6 +5,7 @@ import akka.actor.Props;
 import akka.cluster.Cluster;
 import akka.cluster.DowningProvider;
 import com.typesafe.config.Config;
+import io.ringfence.api.internal.membership.ServiceDowningActor;
 import scala.Option;
 import scala.concurrent.duration.Duration;
 import scala.concurrent.duration.FiniteDuration;
@@ -12,7 +13,7 @@ import scala.concurrent.duration.FiniteDuration;
 /**
  * A downing provider that downs the nodes that a quorum of the voters cannot reach. Akka requires
  * the same provider on all cluster members, so a service without a replica also configures this
- * class, but never downs a node.
+ * class. It downs no node, but downs itself if it is left in a cluster without the nodes.
  */
 public final class VotersDowning extends DowningProvider {
     private static final String ROLE = "ringfence";
@@ -36,7 +37,7 @@ public final class VotersDowning extends DowningProvider {
     public Option<Props> downingActorProps() {
         Config config = system.settings().config();
         boolean hosts = Cluster.get(system).getSelfRoles().contains(ROLE);
-        if (!hosts) return Option.empty();
+        if (!hosts) return Option.apply(ServiceDowningActor.props());
         Props props = props(config.getString(ACTOR));
         String dispatcher = config.getString(DISPATCHER);
         return Option.apply(dispatcher.isEmpty() ? props : props.withDispatcher(dispatcher));

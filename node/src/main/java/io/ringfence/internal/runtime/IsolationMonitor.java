@@ -7,6 +7,7 @@ import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.ringfence.RingfenceConfig;
+import io.ringfence.api.internal.membership.Ports;
 import io.ringfence.internal.config.SettingsTree;
 import io.ringfence.internal.membership.OtherCluster;
 import io.ringfence.internal.membership.OtherCluster.Response;
@@ -159,7 +160,7 @@ public final class IsolationMonitor {
         return member(cluster, node)
                         .filter(m -> !m.status().equals(MemberStatus.down()))
                         .isPresent()
-                && SeedOrder.isPaused(node);
+                && Ports.isPaused(node.host(), node.port());
     }
 
     private static Optional<Member> member(Cluster cluster, HostPort node) {

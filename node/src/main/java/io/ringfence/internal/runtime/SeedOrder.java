@@ -2,11 +2,7 @@ package io.ringfence.internal.runtime;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketException;
-import java.net.SocketTimeoutException;
+import io.ringfence.api.internal.membership.Ports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +25,6 @@ final class SeedOrder {
     private static final Logger LOG = LoggerFactory.getLogger(SeedOrder.class);
     private static final Duration WAIT_PER_SEED = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final int CONNECT_MILLIS = 300;
-    private static final int CLOSE_MILLIS = 1_000;
     private static final String TIMEOUT = "akka.cluster.seed-node-timeout";
     private static final int TIMEOUT_FACTOR = 3;
     private static final String JOIN_TIMEOUT =
@@ -108,40 +102,7 @@ final class SeedOrder {
         return seeds;
     }
 
-    /** Whether a process listens at the address. */
     static boolean isListening(HostPort seed) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(seed.host(), seed.port()), CONNECT_MILLIS);
-            return true;
-        } catch (SocketException e) {
-            return isReset(e);
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    /**
-     * Whether the process at the address is paused. The operating system accepts a connection for
-     * it, but only a running process closes its side. A message could not detect this, because Akka
-     * drops messages from a node that it has removed.
-     */
-    static boolean isPaused(HostPort seed) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(seed.host(), seed.port()), CONNECT_MILLIS);
-            socket.setSoTimeout(CLOSE_MILLIS);
-            socket.shutdownOutput();
-            socket.getInputStream().read();
-            return false;
-        } catch (IOException e) {
-            return e instanceof SocketTimeoutException;
-        }
-    }
-
-    /**
-     * A process that resets a connection is listening, whereas a missing route proves nothing. Java
-     * has no distinct exception for either, so this checks the message.
-     */
-    static boolean isReset(SocketException e) {
-        return String.valueOf(e.getMessage()).contains("reset");
+        return Ports.isListening(seed.host(), seed.port());
     }
 }

@@ -9,7 +9,6 @@ import io.ringfence.protocol.Roster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,16 +56,6 @@ class SeedOrderTest {
         } finally {
             shutdown.end();
         }
-    }
-
-    /** The exception messages are those of Linux. */
-    @Test
-    void aSeedWithoutARouteIsDown() {
-        assertThat(SeedOrder.isReset(new SocketException("Connection reset"))).isTrue();
-        assertThat(SeedOrder.isReset(new SocketException("Connection reset by peer"))).isTrue();
-        assertThat(SeedOrder.isReset(new SocketException("Network is unreachable"))).isFalse();
-        assertThat(SeedOrder.isReset(new SocketException("Network is down"))).isFalse();
-        assertThat(SeedOrder.isReset(new SocketException())).isFalse();
     }
 
     @Test
