@@ -3,10 +3,12 @@ package io.ringfence;
 import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
@@ -24,9 +26,14 @@ import io.ringfence.protocol.message.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The nodes of two groups of one name meet in one cluster. */
 class ReturningNodeTest {
@@ -66,16 +73,15 @@ class ReturningNodeTest {
         assertThat(later.done("10")).isEqualTo(21);
     }
 
-    /** The member that joined later would stop if the two were taken for copies. */
     @Test
     void aServiceFollowsTheLaterGroupAndNeverReturnsToTheEarlierOne() {
         TestMember service = startService();
         GroupClient<String, Long> counter = counterOf(service);
         TestNode earlier = start("r1", ofEarlierGroup.copy(), "r1").join(service);
         assertThat(done(counter.submit("100", TestMember.TIMEOUT))).isEqualTo(101);
+        earlier.leave();
 
         TestNode later = start("r1", recovered(ofEarlierGroup), "r1").join(service);
-        assertThat(whyStopped(earlier)).contains("an earlier group named counter");
         assertThat(done(counter.query("get", TestMember.TIMEOUT))).isEqualTo(1);
 
         later.leave();
@@ -83,25 +89,65 @@ class ReturningNodeTest {
         awaitRejected(service, counter, "belongs to an earlier group named counter");
     }
 
-    @Test
-    void twoGroupsThatStartedEmptyIgnoreEachOther() {
-        TestMember service = startService();
-        GroupClient<String, Long> counter = counterOf(service);
-        TestNode known = start("r1", ofEarlierGroup.copy(), "r1").join(service);
-        assertThat(done(counter.query("get", TestMember.TIMEOUT))).isEqualTo(1);
+    @ParameterizedTest(name = "a copy that {0}")
+    @ValueSource(strings = {"was just restored", "has served elsewhere", "starts empty"})
+    void aNewcomerStopsWithoutServingAndTheGroupGoesOn(String copyThat) {
+        Disk disk = copyThat.equals("starts empty") ? Disk.empty() : recovered(ofEarlierGroup);
+        String id = copyThat.equals("starts empty") ? "n1" : "r1";
+        if (copyThat.equals("has served elsewhere")) {
+            TestNode elsewhere = start(id, disk, id);
+            assertThat(elsewhere.join(elsewhere).done("10")).isEqualTo(11);
+            elsewhere.leave();
+        }
+        TestNode production = start("r1", ofEarlierGroup.copy(), "r1");
+        assertThat(production.join(production).done("100")).isEqualTo(101);
 
-        TestNode other = start("n1", Disk.empty(), "n1").join(service);
-        assertThat(other.done("50")).isEqualTo(50);
-        awaitNamed(known, "belongs to another group named counter");
-        awaitNamed(other, "belongs to another group named counter");
-        assertThat(done(counter.submit("1", TestMember.TIMEOUT))).isEqualTo(2);
+        TestNode copy = start(id, disk, id);
+        var write = copy.group().submit("5", TestMember.TIMEOUT);
+        var read = copy.group().query("get", Consistency.LOCAL, TestMember.TIMEOUT);
+        TestMember service = TestMember.service();
+        members.add(service);
+        var deposit = counterOf(service).submit("100", TestMember.TIMEOUT);
+        copy.join(production);
+        service.join(production);
 
-        known.leave();
-        awaitRejected(service, counter, "belongs to another group named counter");
+        assertThat(done(deposit)).isEqualTo(201);
+        assertThat(whyStopped(copy)).contains("another group named counter serves in this cluster");
+        assertThat(write.toCompletableFuture().join()).isInstanceOf(Outcome.Rejected.class);
+        assertThat(read.toCompletableFuture().join()).isInstanceOf(Outcome.Rejected.class);
+        assertThat(production.get()).isEqualTo(201);
+        awaitNamed(production, "which has left,");
     }
 
     @Test
-    void lostDisksWithAMajorityStopNoUnfinishedRecoveryAndAreStoppedByAFinishedOne() {
+    void aNewcomerStopsNoNodeOfAGroupThatIsRestarting() {
+        String[] voters = {"r1", "r2", "r3"};
+        List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
+        List<TestNode> production = new ArrayList<>();
+        for (int i = 0; i < 3; i++) production.add(start(voters[i], disks.get(i), voters));
+        TestNode r1 = production.get(0);
+        production.forEach(node -> node.join(r1));
+        assertThat(r1.done("100")).isEqualTo(100);
+        Disk backup = recovered(ofEarlierGroup);
+        assertThat(r1.done("100")).isEqualTo(200);
+        production.forEach(TestNode::awaitCaughtUp);
+        production.get(1).leave();
+        production.get(2).leave();
+
+        TestNode duringElection = start("r1", backup.copy(), "r1").join(r1);
+        assertThat(whyStopped(duringElection)).contains("serves in this cluster");
+
+        r1.leave();
+        TestNode r2 = start("r2", disks.get(1), voters);
+        awaitRead(r2.join(r2));
+        TestNode duringFullRestart = start("r1", backup.copy(), "r1").join(r2);
+        awaitNamed(duringFullRestart, "still has data of the group counter");
+        assertThat(start("r3", disks.get(2), voters).join(r2).done("100")).isEqualTo(300);
+        assertThat(whyStopped(duringFullRestart)).contains("serves in this cluster");
+    }
+
+    @Test
+    void aRecoveryStopsNoMajorityThatServesButTheLostDisksThatReturn() {
         String[] voters = {"r1", "r2", "r3"};
         List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
         List<TestNode> old = new ArrayList<>();
@@ -113,19 +159,22 @@ class ReturningNodeTest {
         long term = old.get(1).lead().status().term();
 
         TestNode source = start("r1", recovered(disks.get(0)), voters).join(old.get(1));
-        awaitNamed(source, "still has data of the group counter from before");
+        assertThat(whyStopped(source)).contains("serves in this cluster");
         awaitNamed(old.get(1), "was restored or recovered while the group counter kept its data");
         assertThat(old.get(1).done("100")).isEqualTo(101);
         assertThat(old.get(1).status().term()).isBetween(term, term + 100);
-        assertThat(source.group().query("get", BRIEFLY).toCompletableFuture().join())
-                .isInstanceOf(Outcome.Rejected.class);
+        TestMember.closeAll(old);
 
-        source.leave();
+        TestNode first = start("r2", disks.get(1).copy(), voters);
+        awaitRead(first.join(first));
+        TestNode sole = start("r1", recovered(ofEarlierGroup), "r1").join(first);
+        assertThat(sole.done("10")).as("beside an old minority that came first").isEqualTo(11);
+        assertThat(whyStopped(first)).contains("an earlier group");
+
         TestNode later = start("r1", recovered(disks.get(0)), voters);
         later.join(later);
         for (String empty : List.of("r2", "r3")) start(empty, Disk.empty(), voters).join(later);
         assertThat(later.done("10")).isEqualTo(11);
-        TestMember.closeAll(old);
         List<TestNode> lost =
                 List.of(start("r2", disks.get(1), voters), start("r3", disks.get(2), voters));
         lost.forEach(node -> node.join(later));
@@ -133,18 +182,46 @@ class ReturningNodeTest {
         assertThat(later.done("10")).isEqualTo(21);
     }
 
+    /** Staging nodes that are to get their data from a restored one have production's ids. */
+    @Test
+    void anEmptyNodeWithTheIdOfAReplicaDoesNotHoldItUp() {
+        TestNode production = start("r1", ofEarlierGroup.copy(), "r1");
+        assertThat(production.join(production).done("100")).isEqualTo(101);
+        TestNode empty = startSlowToLeave("r1", Disk.empty()).join(production);
+        empty.await(() -> assertThat(empty.group().serving()).asString().contains("a second one"));
+
+        assertThat(production.done("100")).isEqualTo(201);
+        assertThat(production.members()).as("before the empty node has left").hasSize(2);
+    }
+
     /** A leader may send to a node before it knows which group that node belongs to. */
     @Test
     void aReplicaTakesNoTermFromALeaderThatIsNotKnownToBeOfItsGroup() {
-        TestNode other = start("n1", Disk.empty(), "n1");
-        assertThat(other.join(other).done("50")).isEqualTo(50);
-        TestNode node = start("r1", ofEarlierGroup.copy(), "r1");
-        node.await(() -> assertThat(ReplicaIdentity.of(node.group()).own()).isPresent());
-        assertThat(termAfterVoteRequest(other, node)).as("before the join").isLessThan(HIGH_TERM);
+        TestNode other = startSlowToLeave("r1", recovered(ofEarlierGroup));
+        TestNode outside = start("r1", ofEarlierGroup.copy(), "r1");
+        awaitRead(outside);
+        assertThat(termAfterVoteRequest(other, outside)).as("before a join").isLessThan(HIGH_TERM);
 
-        node.join(other);
-        awaitNamed(node, "belongs to another group named counter");
+        TestNode node = start("r1", ofEarlierGroup.copy(), "r1");
+        assertThat(node.join(node).get()).isEqualTo(1);
+        other.join(node);
+        awaitNamed(node, "was restored or recovered while");
         assertThat(termAfterVoteRequest(other, node)).as("of a stranger").isLessThan(HIGH_TERM);
+    }
+
+    /** Starts a sole voter that stays a member long after its replica has stopped. */
+    private TestNode startSlowToLeave(String replica, Disk disk) {
+        TestNode node =
+                TestNode.start(replica, disk, new Counter(), TestSettings.LONG_SHUTDOWN, replica);
+        members.add(node);
+        Supplier<CompletionStage<Done>> never = CompletableFuture::new;
+        CoordinatedShutdown.get(node.system())
+                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "stay", never);
+        return node;
+    }
+
+    private static void awaitRead(TestNode node) {
+        node.await(() -> assertThat(ReplicaIdentity.of(node.group()).own()).isPresent());
     }
 
     private static long termAfterVoteRequest(TestNode from, TestNode to) {

@@ -167,7 +167,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                             leadership.tell(new LeaderManagerMessage.NodeJoined());
                             shared.identity()
                                     .verdict()
-                                    .superseded()
+                                    .whyStopped()
                                     .map(Duplicate::new)
                                     .ifPresent(self::tell);
                         });
@@ -347,7 +347,7 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
         if (stopped) return this;
         stopped = true;
         shared.types().stopped();
-        shared.identity().unreadable();
+        shared.identity().stop();
         boolean keepsRunning = shared.isPartition() || hosted.ended(shared.group(), reason);
         // A removed replica has not failed, so it is not reported if its node is about to stop.
         if (keepsRunning || reason instanceof Poisoned) {

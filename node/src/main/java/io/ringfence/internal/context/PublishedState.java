@@ -82,7 +82,15 @@ public final class PublishedState {
         boolean halts = now.volatileState().halted().isPresent() && halted().isEmpty();
         replica = Optional.of(now);
         identity.read(now.state());
+        noteServed();
         if (halts) onHalt.run();
+    }
+
+    private void noteServed() {
+        if (identity.hasServed() || !(serving instanceof ServingState.Serving leading)) return;
+        if (replica.filter(view -> !leading.isAheadOf(view.applied())).isPresent()) {
+            identity.served();
+        }
     }
 
     ReplicaIdentity identity() {
@@ -174,6 +182,7 @@ public final class PublishedState {
 
     public void serving(ServingState now) {
         serving = now;
+        noteServed();
     }
 
     /** The phase of the leader actor on this node; empty without one. */

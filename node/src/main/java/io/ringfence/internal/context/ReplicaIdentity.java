@@ -31,7 +31,10 @@ public final class ReplicaIdentity {
      * @param strangers the members that belong to another group, also after they have left
      * @param present the strangers that have not left
      * @param starting the members that have the replica id of another member, and cannot act yet
-     * @param superseded why the replica must stop, if a later group has replaced its own
+     * @param waits whether the replica must not act until it is clear which group stays
+     * @param whyStopped why the replica must stop, if another group stays
+     * @param serving the group that serves on other nodes, while the replica here has no final
+     *     identity
      * @param named the strangers, for the status
      */
     public record Verdict(
@@ -39,16 +42,33 @@ public final class ReplicaIdentity {
             Set<UniqueAddress> strangers,
             Set<UniqueAddress> present,
             Set<UniqueAddress> starting,
-            Optional<String> superseded,
+            boolean waits,
+            Optional<String> whyStopped,
+            GroupIdentity serving,
             List<Stranger> named) {
-        static final Verdict ALONE =
-                new Verdict(true, Set.of(), Set.of(), Set.of(), Optional.empty(), List.of());
-        static final Verdict OPEN =
-                new Verdict(false, Set.of(), Set.of(), Set.of(), Optional.empty(), List.of());
+        static final Verdict ALONE = withoutPeers(true);
+        static final Verdict OPEN = withoutPeers(false);
+
+        private static Verdict withoutPeers(boolean compared) {
+            return new Verdict(
+                    compared,
+                    Set.of(),
+                    Set.of(),
+                    Set.of(),
+                    false,
+                    Optional.empty(),
+                    GroupIdentity.NONE,
+                    List.of());
+        }
+
+        private Verdict waiting() {
+            return new Verdict(
+                    compared, strangers, present, starting, true, whyStopped, serving, named);
+        }
 
         /** Whether this node may take part in its group, and serve clients. */
         public boolean permits() {
-            return compared && superseded.isEmpty();
+            return compared && !waits && whyStopped.isEmpty();
         }
 
         public boolean isStranger(Member member) {
@@ -97,6 +117,8 @@ public final class ReplicaIdentity {
     private volatile Consumer<GroupIdentity> onChange = any -> {};
     private volatile Runnable onVerdict = () -> {};
     private volatile boolean read;
+    private volatile boolean served;
+    private volatile boolean stopped;
 
     /** A handle that the application has wrapped has no identity. */
     public static ReplicaIdentity of(GroupClient<?, ?> handle) {
@@ -148,7 +170,39 @@ public final class ReplicaIdentity {
         if (own.isEmpty()) set(GroupIdentity.NONE);
     }
 
+    /** The replica has stopped permanently. */
+    public void stop() {
+        stopped = true;
+        unreadable();
+    }
+
+    public boolean isStopped() {
+        return stopped;
+    }
+
+    /** Whether the replica has caught up with a serving leader since this node joined. */
+    public boolean hasServed() {
+        return served;
+    }
+
+    /** Synchronized with the verdict, so that a replica that says that it waits has not served. */
+    synchronized void served() {
+        if (verdict.permits()) served = true;
+    }
+
+    /**
+     * Whether clients may learn this replica's state and identity. A restored replica may be a
+     * copy, so it has to meet the other nodes first.
+     */
+    public boolean isVisible() {
+        Verdict now = verdict;
+        if (now.compared()) return now.permits();
+        return own.orElse(GroupIdentity.NONE).generation() == 0 && now.whyStopped().isEmpty();
+    }
+
     private void set(GroupIdentity now) {
+        // An empty replica has bootstrapped a second group, which must not serve even briefly.
+        if (now.isStrangerTo(verdict.serving())) verdict = verdict.waiting();
         own = Optional.of(now);
         onChange.accept(now);
     }
@@ -181,8 +235,10 @@ public final class ReplicaIdentity {
     }
 
     public void verdict(Verdict now) {
-        if (now.equals(verdict)) return;
-        verdict = now;
+        synchronized (this) {
+            if (now.equals(verdict)) return;
+            verdict = now;
+        }
         onVerdict.run();
     }
 

@@ -4,6 +4,8 @@ import akka.cluster.UniqueAddress;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.context.ReplicaIdentity.Stranger;
 import io.ringfence.internal.context.ReplicaIdentity.Verdict;
+import io.ringfence.internal.membership.Precedence.Activity;
+import io.ringfence.internal.membership.Precedence.Decision;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.identity.GroupIdentity;
 import io.ringfence.protocol.replica.GroupRecovery;
@@ -20,19 +22,26 @@ import java.util.stream.Stream;
  * Compares the replicas of this node with those of the same name on other nodes.
  *
  * @param own the replicas on this node, by their group
+ * @param described what this node says of those that have read their journals
  */
-record Namesakes(ReplicaId here, Map<String, ReplicaIdentity> own, Collection<Peer> peers) {
+record Namesakes(
+        ReplicaId here,
+        Map<String, ReplicaIdentity> own,
+        Map<String, Precedence.Replica> described,
+        Collection<Peer> peers) {
     /**
      * What another node has said of its replicas.
      *
      * @param groups only those whose replicas have read their journals
      * @param present false if the node has left the cluster
+     * @param reachable false if it has left, has exited, or does not respond
      */
     record Peer(
             UniqueAddress member,
             ReplicaId replica,
-            Map<String, GroupIdentity> groups,
-            boolean present) {
+            Map<String, Precedence.Replica> groups,
+            boolean present,
+            boolean reachable) {
         String name() {
             return replica + " at " + member.address().hostPort().replaceFirst(".*@", "");
         }
@@ -48,24 +57,51 @@ record Namesakes(ReplicaId here, Map<String, ReplicaIdentity> own, Collection<Pe
                 Stream.concat(table.stream(), Stream.of(group)).flatMap(this::conflicts).toList();
         Set<UniqueAddress> strangers = new HashSet<>();
         Set<UniqueAddress> present = new HashSet<>();
+        Optional<String> whyStopped = own.get(group).verdict().whyStopped();
+        boolean waits = false;
         for (Conflict each : conflicts) {
-            strangers.add(each.peer().member());
+            // Between two placement tables, the partitions follow the decision on the tables.
+            if (!strangers.add(each.peer().member())) continue;
             if (each.peer().present()) present.add(each.peer().member());
+            // The nodes that have not responded yet may be the ones that serve.
+            Decision decision = compared ? decision(each) : Decision.PROCEED;
+            waits |= decision == Decision.WAIT;
+            if (decision == Decision.STOP)
+                whyStopped = whyStopped.or(() -> Optional.of(whyStopped(each)));
         }
-        Optional<String> superseded =
-                own.get(group)
-                        .verdict()
-                        .superseded()
-                        .or(
-                                () ->
-                                        conflicts.stream()
-                                                .filter(
-                                                        each ->
-                                                                each.theirs()
-                                                                        .supersedes(each.ours()))
-                                                .findFirst()
-                                                .map(this::whyStopped));
-        return new Verdict(compared, strangers, present, starting, superseded, named(group));
+        return new Verdict(
+                compared,
+                strangers,
+                present,
+                starting,
+                waits,
+                whyStopped,
+                serving(group),
+                named(group));
+    }
+
+    private Decision decision(Conflict c) {
+        Precedence.Replica ours = described.get(c.group());
+        if (ours == null || !c.peer().reachable()) return Decision.PROCEED;
+        List<Precedence.Replica> all =
+                Stream.concat(Stream.of(ours), elsewhere(c.group())).toList();
+        return Precedence.decide(ours, all, c.peer().groups().get(c.group()));
+    }
+
+    private Stream<Precedence.Replica> elsewhere(String group) {
+        return peers.stream()
+                .filter(Peer::present)
+                .flatMap(peer -> Stream.ofNullable(peer.groups().get(group)));
+    }
+
+    private GroupIdentity serving(String group) {
+        if (own.get(group).own().filter(GroupIdentity::isFinal).isPresent())
+            return GroupIdentity.NONE;
+        return elsewhere(group)
+                .filter(replica -> replica.activity() == Activity.SERVING)
+                .map(Precedence.Replica::identity)
+                .findFirst()
+                .orElse(GroupIdentity.NONE);
     }
 
     /** Whether that node has a replica that is a stranger to one on this node. */
@@ -78,7 +114,8 @@ record Namesakes(ReplicaId here, Map<String, ReplicaIdentity> own, Collection<Pe
     }
 
     private Optional<Conflict> conflict(String group, Peer peer) {
-        GroupIdentity theirs = peer.groups().getOrDefault(group, GroupIdentity.NONE);
+        if (!peer.groups().containsKey(group)) return Optional.empty();
+        GroupIdentity theirs = peer.groups().get(group).identity();
         return own.get(group)
                 .own()
                 .filter(theirs::isStrangerTo)
@@ -121,11 +158,26 @@ record Namesakes(ReplicaId here, Map<String, ReplicaIdentity> own, Collection<Pe
         }
         if (!c.ours().isFinal()) {
             return ("%s still has data of the group %s from before the restore or the recovery on"
-                            + " %s, and is ignored. Stop that node. If it is to be a member, %s")
-                    .formatted(node, c.group(), here, emptying(c.group(), c.peer().replica()));
+                            + " %s, %s. If this node is a copy, stop it. Otherwise stop that node."
+                            + " If it is to be a member, %s")
+                    .formatted(
+                            node,
+                            c.group(),
+                            here,
+                            decision(c) == Decision.PROCEED
+                                    ? "and is ignored"
+                                    : "which waits for it",
+                            emptying(c.group(), c.peer().replica()));
         }
         if (c.theirs().supersedes(c.ours())) {
-            return "%s belongs to a later group named %s".formatted(node, c.group());
+            return ("%s belongs to a later group named %s, %s. If that node is a copy, stop it, and"
+                            + " give it seeds of its own")
+                    .formatted(
+                            node,
+                            c.group(),
+                            decision(c) == Decision.PROCEED
+                                    ? "and is ignored"
+                                    : "to which this node gives way");
         }
         return c.ours().supersedes(c.theirs())
                 ? "%s belongs to an earlier group named %s, and is ignored. Keep that node stopped"
@@ -136,6 +188,25 @@ record Namesakes(ReplicaId here, Map<String, ReplicaIdentity> own, Collection<Pe
     }
 
     private String whyStopped(Conflict c) {
+        return c.theirs().supersedes(c.ours()) ? whyReplaced(c) : whyRefused(c);
+    }
+
+    private String whyRefused(Conflict c) {
+        return ("%s stops, because another group named %s serves in this cluster, on the node %s."
+                        + " If this node is a copy, as for staging, give it seeds of its own, or"
+                        + " restore with --trial. To replace that group, first stop all nodes of"
+                        + " it, and then start this node again. To make this node a member of that"
+                        + " group, %s")
+                .formatted(
+                        here,
+                        c.group(),
+                        c.peer().name(),
+                        own.get(c.group()).isTable()
+                                ? "start it with a new data directory"
+                                : emptying(c.group(), here));
+    }
+
+    private String whyReplaced(Conflict c) {
         return ("%s has data of an earlier group named %s (%s), which a restore or a recovery has"
                         + " replaced by the group of the node %s (%s). Keep this node stopped. If"
                         + " it is to be a member of the later group, %s. If the later group is a"

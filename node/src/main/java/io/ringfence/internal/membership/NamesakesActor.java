@@ -37,13 +37,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
  * Exchanges the identities of this node's replicas with all other nodes, and gives each replica its
  * verdict (ADR 0077). A node asks the others when it meets them, and when one of its own identities
- * has changed. The request names the sender's revision, so the other node asks back if it has
- * missed that. Nothing is sent in a steady cluster.
+ * or activities has changed. The request names the sender's revision, so the other node asks back
+ * if it has missed that. Nothing is sent in a steady cluster.
  */
 public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Command> {
     /** A replica that has just started waits this long for a node that is paused. */
@@ -54,14 +53,19 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
     /** How long the status names a stranger that has left, which may be restarting in a loop. */
     private static final Duration REMEMBERED = Duration.ofMinutes(10);
 
+    /** How often the replicas' activities are checked while a stranger is present. */
+    private static final Duration RECHECK = Duration.ofMillis(100);
+
     public sealed interface Command {}
 
-    private record Started(String group, ReplicaIdentity identity) implements Command {}
+    private record Started(GroupContext shared) implements Command {}
 
     /** The replica of a partition has stopped. */
     public record Stopped(String group) implements Command {}
 
     private record Read(String group) implements Command {}
+
+    private record Recheck() implements Command {}
 
     private record MembershipChanged() implements Command {}
 
@@ -78,12 +82,12 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
 
     /** The exchange with one member. */
     private static final class Link {
-        Optional<Map<String, GroupIdentity>> groups = Optional.empty();
+        Optional<JsonNode> response = Optional.empty();
 
         /** The revision of this node at the last request that got a response. */
         long sent = -1;
 
-        /** The member's revision in {@link #groups}, and the newest one that it has named. */
+        /** The member's revision in {@link #response}, and the newest one that it has named. */
         long received = -1;
 
         long announced;
@@ -96,7 +100,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
     private final Cluster cluster;
     private final ActorRef<CurrentClusterState> memberAdapter;
     private final JsonExchange exchange;
-    private final Map<String, ReplicaIdentity> own = new TreeMap<>();
+    private final Map<String, GroupContext> own = new TreeMap<>();
 
     /** The revision at which each replica was first read. */
     private final Map<String, Long> readAt = new HashMap<>();
@@ -105,6 +109,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
     private final Map<UniqueAddress, Namesakes.Peer> departed = new HashMap<>();
     private Map<UniqueAddress, Member> members = Map.of();
     private Set<Member> unreachable = Set.of();
+    private List<Precedence.Activity> announced = List.of();
     private boolean joined;
     private long revision;
 
@@ -138,7 +143,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
                     }
                     actor.tell(new Read(group));
                 });
-        actor.tell(new Started(group, identity));
+        actor.tell(new Started(shared));
     }
 
     private NamesakesActor(
@@ -169,6 +174,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
                 .onMessage(Started.class, this::onStarted)
                 .onMessage(Stopped.class, this::onStopped)
                 .onMessage(Read.class, this::onRead)
+                .onMessage(Recheck.class, m -> compare())
                 .onMessage(MembershipChanged.class, m -> onMembershipChanged())
                 .onMessage(Members.class, this::onMembers)
                 .onMessage(Asked.class, this::onAsked)
@@ -178,7 +184,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
     }
 
     private Behavior<Command> onStarted(Started m) {
-        own.put(m.group(), m.identity());
+        own.put(m.shared().group(), m.shared());
         return this;
     }
 
@@ -190,7 +196,8 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
     }
 
     private Behavior<Command> onRead(Read m) {
-        if (!own.containsKey(m.group()) || own.get(m.group()).own().isEmpty()) return this;
+        GroupContext shared = own.get(m.group());
+        if (shared == null || shared.identity().own().isEmpty()) return this;
         readAt.putIfAbsent(m.group(), revision + 1);
         revision++;
         return compare();
@@ -233,7 +240,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
     private void remember(Namesakes.Peer left) {
         departed.put(
                 left.member(),
-                new Namesakes.Peer(left.member(), left.replica(), left.groups(), false));
+                new Namesakes.Peer(left.member(), left.replica(), left.groups(), false, false));
         timers.startSingleTimer(new Forget(left.member()), REMEMBERED);
     }
 
@@ -244,11 +251,9 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
 
     /** A member that this node does not know yet is asked as soon as it does. */
     private Behavior<Command> onAsked(Asked m) {
+        ReplicaDescriptions described = announce();
         ObjectNode response = envelope();
-        ObjectNode groups = response.putObject("groups");
-        for (String group : readAt.keySet()) {
-            groups.put(group, own.get(group).own().orElseThrow().toString());
-        }
+        described.write(m.request(), response);
         m.response().complete(response);
         links.forEach(
                 (member, link) -> {
@@ -256,7 +261,7 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
                     link.announced =
                             Math.max(link.announced, m.request().path("revision").asLong());
                     // The request that has no response yet may have come before that node's start.
-                    if (link.groups.isEmpty() || link.timeouts > 0) link.asking = false;
+                    if (link.response.isEmpty() || link.timeouts > 0) link.asking = false;
                 });
         ask();
         return this;
@@ -285,18 +290,33 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
             link.announced = link.received;
         } else if (response.path("revision").asLong() >= link.received) {
             link.received = response.path("revision").asLong();
-            link.groups = Optional.of(groups(response));
-            forgetPredecessors(m.member(), link.groups.get().keySet());
+            link.response = Optional.of(response);
+            forgetPredecessors(m.member(), groupsAt(m.member()).keySet());
         }
         return compare();
     }
 
-    private static Map<String, GroupIdentity> groups(JsonNode response) {
-        return response.path("groups").properties().stream()
-                .collect(
-                        Collectors.toMap(
-                                Map.Entry::getKey,
-                                each -> GroupIdentity.parse(each.getValue().asText())));
+    private Map<String, Precedence.Replica> groupsAt(UniqueAddress member) {
+        return links.get(member)
+                .response
+                .map(
+                        json ->
+                                ReplicaDescriptions.read(json, members.get(member).upNumber())
+                                        .groups())
+                .orElse(Map.of());
+    }
+
+    private ReplicaDescriptions describe() {
+        return ReplicaDescriptions.of(
+                readAt.keySet().stream().map(own::get).toList(), cluster.selfMember().upNumber());
+    }
+
+    /** Like {@link #describe}, and starts a new revision if an activity has changed. */
+    private ReplicaDescriptions announce() {
+        ReplicaDescriptions now = describe();
+        if (!now.activities().equals(announced)) revision++;
+        announced = now.activities();
+        return now;
     }
 
     /** What a restarted node says replaces what it said before. */
@@ -316,24 +336,33 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
                             TIMEOUT.multipliedBy(1L << Math.min(link.timeouts, DOUBLINGS_MAX));
                     getContext()
                             .pipeToSelf(
-                                    exchange.send(member.address().toString(), envelope(), within),
+                                    exchange.send(
+                                            member.address().toString(),
+                                            ReplicaDescriptions.mark(envelope()),
+                                            within),
                                     (json, failure) ->
                                             new Responded(member, at, Optional.ofNullable(json)));
                 });
     }
 
     private Behavior<Command> compare() {
-        ask();
         Namesakes namesakes = namesakes();
         own.forEach(
-                (group, identity) -> {
+                (group, shared) -> {
+                    ReplicaIdentity identity = shared.identity();
                     ReplicaIdentity.Verdict before = identity.verdict();
                     boolean compared = before.compared() || isCompared(group);
                     ReplicaIdentity.Verdict now =
-                            namesakes.verdict(group, compared, starting(group));
+                            namesakes.verdict(group, compared, starting(identity, group));
                     if (identity.table().isEmpty()) logNew(before.named(), now.named());
                     identity.verdict(now);
                 });
+        announce();
+        ask();
+        if (namesakes.peers().stream()
+                .anyMatch(peer -> peer.present() && namesakes.isStranger(peer))) {
+            timers.startSingleTimer(new Recheck(), RECHECK);
+        }
         return this;
     }
 
@@ -347,24 +376,42 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
 
     /**
      * Only a response to a request that followed the reading counts. Of two nodes that start
-     * together, at least one then knows the other's identity before it acts.
+     * together, at least one then knows the other's identity before it acts. A restored group
+     * serves nobody yet, so it also waits for a node that is only slow.
      */
     private boolean isCompared(String group) {
         if (!joined || !readAt.containsKey(group)) return false;
-        ReachabilityState reachability = ReachabilityState.of(getContext().getSystem());
+        GroupIdentity identity = own.get(group).identity().own().orElseThrow();
+        boolean patient = !identity.isFinal() && identity.generation() > 0;
         return members.values().stream()
-                .filter(member -> !unreachable.contains(member))
-                .filter(member -> !reachability.isGone(member.address().toString()))
+                .filter(this::isReachable)
                 .map(member -> links.get(member.uniqueAddress()))
-                .allMatch(link -> link.sent >= readAt.get(group) || link.timeouts > 0);
+                .allMatch(
+                        link -> link.sent >= readAt.get(group) || (link.timeouts > 0 && !patient));
     }
 
-    private Set<UniqueAddress> starting(String group) {
+    private boolean isReachable(Member member) {
+        return !unreachable.contains(member)
+                && !ReachabilityState.of(getContext().getSystem())
+                        .isGone(member.address().toString());
+    }
+
+    /**
+     * A twin that has not read its replica, or whose replica is empty, holds itself back. So does
+     * one that has not responded yet to a node that was there before it.
+     */
+    private Set<UniqueAddress> starting(ReplicaIdentity identity, String group) {
+        boolean hasData = identity.own().filter(GroupIdentity::isFinal).isPresent();
         Set<UniqueAddress> starting = new HashSet<>();
         links.forEach(
                 (member, link) -> {
-                    boolean unread = link.groups.filter(all -> !all.containsKey(group)).isPresent();
-                    if (unread && hasTwin(member)) starting.add(member);
+                    if (!hasTwin(member)) return;
+                    Precedence.Replica twin = groupsAt(member).get(group);
+                    boolean idle =
+                            twin == null
+                                    ? link.response.isPresent() || identity.hasServed()
+                                    : hasData && twin.identity().equals(GroupIdentity.NONE);
+                    if (idle) starting.add(member);
                 });
         return starting;
     }
@@ -383,13 +430,14 @@ public final class NamesakesActor extends AbstractBehavior<NamesakesActor.Comman
 
     private Namesakes namesakes() {
         List<Namesakes.Peer> peers = new ArrayList<>(departed.values());
-        links.forEach(
-                (member, link) ->
-                        link.groups.ifPresent(
-                                groups ->
-                                        peers.add(
-                                                new Namesakes.Peer(
-                                                        member, replicaAt(member), groups, true))));
-        return new Namesakes(here, own, peers);
+        for (UniqueAddress member : links.keySet()) {
+            boolean reachable = isReachable(members.get(member));
+            peers.add(
+                    new Namesakes.Peer(
+                            member, replicaAt(member), groupsAt(member), true, reachable));
+        }
+        Map<String, ReplicaIdentity> identities = new TreeMap<>();
+        own.forEach((group, shared) -> identities.put(group, shared.identity()));
+        return new Namesakes(here, identities, describe().groups(), peers);
     }
 }

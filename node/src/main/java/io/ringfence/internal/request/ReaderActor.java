@@ -179,6 +179,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         }
         Optional<PublishedState.View> view = shared.published().replica();
         if (reading.running() || view.isEmpty() || awaitsConfirmation(reading)) return;
+        if (!shared.identity().isVisible()) return;
         Verdict verdict =
                 ReplicaReads.judge(view.get().state(), view.get().applied(), wanted(reading));
         if (verdict instanceof Verdict.Refuse v) {

@@ -46,6 +46,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
             Executor afterOutcomes) {}
 
     private static final String LEAVING = "this node leaves the cluster";
+    private static final String UNCOMPARED = "this node is not known to be of the cluster's group";
 
     /** Each watcher gets its own copy of a change, so many watchers are served in portions. */
     private static final long UNDELIVERED_BYTES_MAX = 4 << 20;
@@ -121,6 +122,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
 
     private Behavior<WatchersMessage> onTake(Take m) {
         if (leaving) return reject(m.request(), notServing(LEAVING));
+        if (!shared.identity().isVisible()) return reject(m.request(), notServing(UNCOMPARED));
         if (watchers.size() >= shared.settings().requestsMax()
                 || waitingBytes >= shared.budget().bytes(Buffer.WATCHERS)) {
             long retryAfter = shared.settings().tick().toMillis();

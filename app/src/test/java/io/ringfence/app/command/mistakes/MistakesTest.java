@@ -1,17 +1,16 @@
 package io.ringfence.app.command.mistakes;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Random;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * An operator restores, repartitions or recovers accounts that pay each other, makes random
@@ -61,6 +60,13 @@ class MistakesTest {
         try (Site site = new Site(MissingVolumes.SCENARIO, root)) {
             new MissingVolumes(Run.of(MissingVolumes.SCENARIO, Scenario.random(1), site))
                     .carryOut();
+        }
+    }
+
+    @Test
+    void aCopyWithTheProductionSeedsStops(@TempDir Path root) throws InterruptedException {
+        try (Site site = new Site(StagingCopy.SCENARIO, root)) {
+            new StagingCopy(Run.of(StagingCopy.SCENARIO, Scenario.random(1), site)).carryOut();
         }
     }
 }

@@ -48,9 +48,12 @@ record SameGroup(String name, OperatedGroup<?, ?> group, Routes.Handler route)
         }
     }
 
+    /** A client that learned the identity of a copy would reject the group that serves. */
     private Response identified(Response response) {
         GroupIdentity own = own();
-        return own.isFinal() ? response.with(HEADER, own.toString()) : response;
+        boolean visible =
+                group.up().filter(handle -> ReplicaIdentity.of(handle).isVisible()).isPresent();
+        return own.isFinal() && visible ? response.with(HEADER, own.toString()) : response;
     }
 
     private GroupIdentity own() {
