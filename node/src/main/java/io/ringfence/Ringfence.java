@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  * The Akka extension that runs the replicas of an actor system. Most applications use {@link
  * ReplicaHost} instead. Only a host protects against a split Akka cluster: a node that finds itself
  * in a separate cluster leaves it and joins the right one, and no group is bootstrapped while
- * another seed may already have it.
+ * another seed may already have it. Only a host notices that its database has lost writes in a
+ * failover.
  *
  * <p>Without a host, you need a host's settings, a database that you run, and some types that are
  * documented only in the sources. A lock prevents a second process from running the same replica:

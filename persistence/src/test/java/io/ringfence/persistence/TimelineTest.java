@@ -4,7 +4,6 @@ import static io.ringfence.persistence.Samples.FIRST;
 import static io.ringfence.persistence.Samples.R1;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 
@@ -178,6 +177,20 @@ class TimelineTest {
     }
 
     @Test
+    void aFileThatCannotBeWrittenStopsNoResponseAndProvesNothing() throws Exception {
+        respond("a", VOTER, 5);
+        marks.close();
+        restart();
+        Files.createDirectories(directory.resolve("acknowledged.properties.new/in-the-way"));
+        respond("a", VOTER, 6);
+        restart();
+        restoreDump();
+
+        assertThat(sent).containsExactly(5L, 6L);
+        assertThat(guard("a").loss(VOTER, 5)).isPresent();
+    }
+
+    @Test
     void noResponseIsSentThatTheRecordLacks() throws Exception {
         JournalGuard guard = guard("a");
         Runnable beforeAReplay = guard.recording(VOTER, 5, () -> sent.add(5L));
@@ -186,11 +199,7 @@ class TimelineTest {
         respond("a", VOTER, 4);
         marks.close();
         respond("a", VOTER, 6);
-        restart();
-        Files.delete(directory.resolve("acknowledged.properties"));
-        Files.delete(directory);
 
-        assertThatThrownBy(() -> respond("a", VOTER, 7)).isInstanceOf(StartupException.class);
         assertThat(sent).containsExactly(4L);
     }
 }

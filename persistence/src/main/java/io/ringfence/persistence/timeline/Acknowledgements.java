@@ -59,7 +59,7 @@ public final class Acknowledgements implements AutoCloseable {
      * Called before a response is sent. Blocks only if the file would not be true afterwards.
      *
      * @return false if the response must not be sent, because the last mark was written
-     * @throws StartupException if the file cannot be written
+     * @throws StartupException if the file can be neither written nor deleted
      */
     boolean advance(String persistenceId, Mark mark) {
         known.put(persistenceId, mark);
@@ -71,38 +71,58 @@ public final class Acknowledgements implements AutoCloseable {
     private synchronized void startToUse(Timeline timeline) {
         if (closed) return;
         inUse = Optional.of(timeline);
-        write();
+        writeOrDelete();
     }
 
-    /** Returns when the mark is durable. Throws a {@link StartupException} otherwise. */
+    /** Returns when the file no longer has the earlier mark. Throws like {@link #advance}. */
     synchronized void replace(String persistenceId, Mark mark) {
         known.put(persistenceId, mark);
-        write();
+        writeOrDelete();
     }
 
     /** Raises the lower bounds in the file. Blocks, and logs a failure. */
     public synchronized void flush() {
         try {
             write();
-            failing = false;
         } catch (StartupException e) {
-            if (!failing) LOG.warn("{}", e.getMessage());
-            failing = true;
+            warn(e);
         }
     }
 
+    /** On a full disk, no file is better than a wrong one: the stamps in the database remain. */
+    private void writeOrDelete() {
+        try {
+            write();
+        } catch (StartupException e) {
+            warn(e);
+            file.delete();
+            stored = storable();
+        }
+    }
+
+    private void warn(StartupException e) {
+        if (!failing) LOG.warn("the acknowledged writes are not recorded: {}", e.getMessage());
+        failing = true;
+    }
+
     private void write() {
+        Map<String, Mark> marks = storable();
+        if (marks.equals(stored) && !failing) return;
+        Map<String, String> texts = new HashMap<>();
+        marks.forEach((id, mark) -> texts.put(id, mark.text()));
+        file.write(texts);
+        stored = marks;
+        failing = false;
+    }
+
+    private Map<String, Mark> storable() {
         Map<String, Mark> marks = new HashMap<>(known);
         marks.replaceAll(
                 (id, mark) ->
                         inUse.filter(mark.timeline()::equals).isPresent()
                                 ? mark.incomplete()
                                 : mark);
-        if (marks.equals(stored)) return;
-        Map<String, String> texts = new HashMap<>();
-        marks.forEach((id, mark) -> texts.put(id, mark.text()));
-        file.write(texts);
-        stored = marks;
+        return marks;
     }
 
     /** Ends all responses, and writes the complete marks. */
