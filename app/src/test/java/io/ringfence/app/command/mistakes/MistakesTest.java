@@ -56,6 +56,27 @@ class MistakesTest {
     }
 
     @Test
+    void aDatabaseThatGoesBackIsALostDisk(@TempDir Path root) throws Exception {
+        try (DatabaseFailover failover = new DatabaseFailover(root)) {
+            failover.toAStandbyThatLags();
+        }
+    }
+
+    @Test
+    void aSynchronousFailoverOfAllReplicasNeedsNoOperator(@TempDir Path root) throws Exception {
+        try (DatabaseFailover failover = new DatabaseFailover(root)) {
+            failover.toASynchronousStandby();
+        }
+    }
+
+    @Test
+    void aSoleVoterWhoseDatabaseGoesBackSaysWhatToDo(@TempDir Path root) throws Exception {
+        try (DatabaseFailover failover = new DatabaseFailover(root)) {
+            failover.ofASoleVoter();
+        }
+    }
+
+    @Test
     void nodesWhoseVolumesAreMissingCreateNoGroup(@TempDir Path root) throws InterruptedException {
         try (Site site = new Site(MissingVolumes.SCENARIO, root)) {
             new MissingVolumes(Run.of(MissingVolumes.SCENARIO, Scenario.random(1), site))
