@@ -3,6 +3,8 @@
 #   ./ringfence secrets secrets --hosts 'ringfence,ringfence.NAMESPACE.svc,*.ringfence-nodes'
 #   kubectl create secret generic ringfence --from-file=secrets/node
 #   kubectl apply -f kubernetes.yaml
+#   kubectl port-forward ringfence-0 8081 &
+#   ./ringfence init --url https://127.0.0.1:8081 --secrets-dir secrets/node      once, when all pods run
 #   ./rollout.sh ringfence      after each later change: applying the file replaces no pod
 #
 # A replica's id is its pod's name, so it never changes for a volume. RINGFENCE_VOTERS lists the initial voters:

@@ -3,18 +3,17 @@ package io.ringfence;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
-
 import com.typesafe.config.Config;
-
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.internal.NodeGroups;
 import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.internal.partition.NodePartitions;
-
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -84,6 +83,11 @@ public final class Ringfence implements Extension {
      */
     public <S, C, R> GroupHandle<C, R> init(Group<S, C, R> group) {
         return nodeGroups.init(group);
+    }
+
+    /** Like {@link ReplicaHost#initialize}, for the groups that {@link #init} has started. */
+    public CompletionStage<Outcome<List<String>>> initialize(Duration within) {
+        return nodeGroups.initialize(within);
     }
 
     List<CompletionStage<Optional<String>>> verdicts() {

@@ -7,9 +7,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.pattern.Patterns;
-
 import com.typesafe.config.Config;
-
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.FailoverBound;
@@ -18,6 +16,7 @@ import io.ringfence.GroupHandle;
 import io.ringfence.KeyExpiry;
 import io.ringfence.OwnershipSetup;
 import io.ringfence.Settings;
+import io.ringfence.api.Outcome;
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.Partition;
@@ -90,7 +89,6 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.message.Consent;
 import io.ringfence.protocol.message.Local.GroupRelease;
 import io.ringfence.protocol.partition.Placement;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,6 +97,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -188,6 +187,13 @@ public final class NodeGroups {
                 asHosted(group),
                 () -> checked(types(group), group.machine(), List.of(group.name())),
                 ReplicaIdentity.Role.PLAIN);
+    }
+
+    /** See {@link io.ringfence.Ringfence#initialize}. */
+    public synchronized CompletionStage<Outcome<List<String>>> initialize(Duration within) {
+        Map<String, GroupHandle<?, ?>> handles = new TreeMap<>();
+        started.forEach((name, group) -> handles.put(name, group.handle()));
+        return Initialization.ofAll(handles, within);
     }
 
     private <S, C, R> Group<S, C, R> asHosted(Group<S, C, R> group) {

@@ -1,20 +1,13 @@
 package io.ringfence.multijvm.deployment;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.MemberRequests;
 import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.TestCluster;
-
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +19,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the files in {@code deploy}, as far as possible without Kubernetes or systemd. */
 class DeploymentIT {
@@ -37,7 +33,7 @@ class DeploymentIT {
 
     @Test
     @DisplayName(
-            "the manifest's pods, with addresses of this machine, form a group and are ready; it is"
+            "the manifest's pods, with addresses of this machine, form a group after init; it is"
                     + " scaled from three to five and back")
     void thePodsFormAGroupThatIsScaled() {
         List<String> three = MANIFEST.pods();
@@ -45,7 +41,16 @@ class DeploymentIT {
         List<String> further = five.subList(three.size(), five.size());
         String[] changed = further.toArray(String[]::new);
         try (Pods pods = new Pods(MANIFEST, five, root)) {
+            pods.listenOnTheNetwork();
             three.forEach(pods::start);
+            Await.until(
+                    "the group waits for init",
+                    TestCluster.FORMING,
+                    () ->
+                            pods.process("ringfence-2").output().stream()
+                                    .anyMatch(line -> line.contains("is not initialized")));
+            assertThat(three).noneMatch(pods::isReady);
+            assertThat(pods.init("ringfence-2")).contains("Created the group registry");
             three.forEach(pods::awaitReady);
             Await.done("k is written", () -> pods.client("ringfence-1").put("k", "v"));
             assertThat(read(pods, "ringfence-2", "linearizable")).isEqualTo("v");

@@ -3,7 +3,6 @@ package io.ringfence.multijvm.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.ClientAccess;
 import io.ringfence.multijvm.harness.NodeClient;
@@ -12,9 +11,6 @@ import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.SharedClasses;
 import io.ringfence.multijvm.harness.TestCluster;
-
-import org.apache.hc.client5.http.classic.methods.HttpGet;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.hc.client5.http.classic.methods.HttpGet;
 
 /** Runs the pods of a manifest as local processes, with local addresses. */
 final class Pods implements AutoCloseable {
@@ -37,6 +34,7 @@ final class Pods implements AutoCloseable {
     private final Map<String, String> addresses = new LinkedHashMap<>();
     private final Map<String, Integer> http = new LinkedHashMap<>();
     private final Map<String, NodeProcess> processes = new TreeMap<>();
+    private boolean onNetwork;
 
     /**
      * @param pods every pod that the test may start
@@ -73,7 +71,9 @@ final class Pods implements AutoCloseable {
         String address = addresses.get(nameOf(pod));
         variables.replace("RINGFENCE_HOST", "127.0.0.1");
         variables.replace("RINGFENCE_PORT", address.substring(address.indexOf(':') + 1));
-        variables.replace("RINGFENCE_BIND", address);
+        String bind = variables.get("RINGFENCE_BIND").replaceFirst(":.*", "");
+        variables.replace(
+                "RINGFENCE_BIND", onNetwork ? address.replace("127.0.0.1", bind) : address);
         variables.replace("RINGFENCE_HTTP_HOST", "127.0.0.1");
         variables.replace("RINGFENCE_HTTP_PORT", http.get(pod).toString());
         variables.replace("RINGFENCE_SECRETS_DIR", secrets.toString());
@@ -88,6 +88,20 @@ final class Pods implements AutoCloseable {
                                         argument()))
                         .toList();
         processes.put(pod, NodeProcess.launch(words, variables, root.resolve("logs"), pod));
+    }
+
+    /** The nodes listen where the manifest says, although all traffic stays on loopback. */
+    void listenOnTheNetwork() {
+        onNetwork = true;
+    }
+
+    /** Runs {@code ringfence init} against the pod, and returns its output. */
+    String init(String pod) {
+        String url = "--url=https://127.0.0.1:" + http.get(pod);
+        List<String> line = List.of("init", url, "--secrets-dir=" + secrets);
+        NodeProcess init = NodeProcess.start(line, root.resolve("logs"), "init");
+        assertThat(init.exitCode(TestCluster.FORMING)).as(() -> init.lastLines(30)).isZero();
+        return String.join("\n", init.output());
     }
 
     private String argument() {

@@ -1,15 +1,12 @@
 package io.ringfence.app.command.mistakes;
 
 import static io.ringfence.TestMember.TIMEOUT;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.app.command.mistakes.Scenario.Layout;
 import io.ringfence.app.command.mistakes.Scenario.Procedure;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +46,7 @@ final class MissingVolumes {
         List<Path> volumes = nodes.stream().map(node -> node.directory).toList();
         nodes.forEach(run.site()::newDirectory);
         startAndRequireWaiting();
-        run.stop(nodes);
+        run.site().crash(nodes);
 
         // The first node stays without its volume, and the others rebuild it.
         for (int i = 1; i < nodes.size(); i++) nodes.get(i).directory = volumes.get(i);
