@@ -181,7 +181,7 @@
                                     <excludes>
                                         <exclude>META-INF/services/**</exclude>
                                         <exclude>META-INF/versions/**</exclude>
-                                        <exclude>org/bouncycastle/crypto/**</exclude>
+                                        <exclude>org/bouncycastle/crypto/*/**/*.class</exclude>
                                         <exclude>org/bouncycastle/jcajce/provider/**</exclude>
                                         <exclude>org/bouncycastle/jce/**</exclude>
                                         <exclude>org/bouncycastle/math/**</exclude>

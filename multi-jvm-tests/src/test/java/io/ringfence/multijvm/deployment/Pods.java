@@ -45,7 +45,8 @@ final class Pods implements AutoCloseable {
         this.root = root;
         this.secrets = root.resolve("secrets/node");
         List<String> line = List.of("secrets", secrets.getParent().toString(), "--hosts=ringfence");
-        NodeProcess writing = NodeProcess.start(line, root.resolve("logs"), "secrets");
+        // With the JVM's verifier, which notices a class that the jar leaves out of Bouncy Castle.
+        NodeProcess writing = NodeProcess.start(List.of(), line, root.resolve("logs"), "secrets");
         assertThat(writing.exitCode(TestCluster.FORMING)).as(() -> writing.lastLines(30)).isZero();
         this.access =
                 ClientAccess.of(
