@@ -17,14 +17,18 @@ import io.ringfence.Ledger.Read;
 import io.ringfence.Ledger.Totals;
 import io.ringfence.Ledger.Transfer;
 import io.ringfence.MetadataTest.Tracer;
+import io.ringfence.api.Consistency;
 import io.ringfence.api.GroupClient;
 import io.ringfence.api.GroupMessage;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.RingfenceClient;
+import io.ringfence.api.internal.Partition;
+import io.ringfence.api.internal.client.PartitionRouter;
 import io.ringfence.api.internal.client.Requester;
 import io.ringfence.api.internal.client.WaitingBytes;
 import io.ringfence.outbox.Outbox;
+import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Metadata;
@@ -35,9 +39,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -130,7 +136,7 @@ class PartitionsTest {
     }
 
     @Test
-    void aServiceWithoutAReplicaLearnsTheNumberOfPartitions() {
+    void aServiceWithoutAReplicaLearnsTheNumberOfPartitionsAndNeedsTheRightKeys() {
         Config config =
                 TestSettings.service("service")
                         .withValue(
@@ -144,6 +150,7 @@ class PartitionsTest {
 
             assertDelivers(command -> client.submit(command, TIMEOUT).toCompletableFuture().join());
             assertThat(client.partitions(TIMEOUT).toCompletableFuture().join()).hasSize(3);
+            assertOtherKeysAreRejected(service);
         } finally {
             CoordinatedShutdown.get(service)
                     .runAll(CoordinatedShutdown.unknownReason())
@@ -164,6 +171,49 @@ class PartitionsTest {
                                                 new Transfer(hosts.account("a", 1), "b", 1),
                                                 TIMEOUT)))
                 .hasMessageContaining("partition 1");
+    }
+
+    private static void assertMisrouted(CompletionStage<? extends Outcome<?>> request) {
+        assertThat(request.toCompletableFuture().join())
+                .isInstanceOfSatisfying(
+                        Outcome.Rejected.class,
+                        o -> assertThat(o.rejection().reason()).contains("another key function"));
+    }
+
+    @Test
+    void aPartitionRejectsAQueryAndAWatchWhoseKeyIsNotItsOwn() {
+        GroupClient<Command, Totals> first =
+                ledger.forKey(hosts.account("a", 0), TIMEOUT).toCompletableFuture().join();
+        Read foreign = new Read(hosts.account("a", 1));
+
+        assertMisrouted(first.query(foreign, TIMEOUT));
+        assertMisrouted(first.changes(foreign, Index.of(1), TIMEOUT));
+
+        done(first.query(new Read(hosts.account("b", 0)), TIMEOUT));
+        done(first.query(new Read(""), TIMEOUT));
+        assertThat(ledger.queryAll(foreign, TIMEOUT).toCompletableFuture().join())
+                .allMatch(Outcome.Done.class::isInstance);
+        for (var each : ledger.partitions(TIMEOUT).toCompletableFuture().join()) {
+            done(each.query(foreign, TIMEOUT));
+        }
+    }
+
+    private static void assertOtherKeysAreRejected(ActorSystem<?> service) {
+        PartitionedClient<Command, Totals> client =
+                new PartitionRouter<>(service, "ledger", hosts.machine.codec(), any -> "", 1 << 10);
+        Read read = new Read(hosts.account("a", (Partition.of("", 3) + 1) % 3));
+        for (Consistency level :
+                List.of(
+                        Consistency.LINEARIZABLE,
+                        Consistency.LEASE,
+                        Consistency.atLeast(1),
+                        Consistency.LOCAL)) {
+            // Concurrent requests are sent in batches.
+            Stream.generate(() -> client.query(read, level, TIMEOUT))
+                    .limit(20)
+                    .toList()
+                    .forEach(PartitionsTest::assertMisrouted);
+        }
     }
 
     @Test

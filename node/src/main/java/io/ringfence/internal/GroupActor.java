@@ -56,6 +56,7 @@ import io.ringfence.internal.replica.OwnedReplica;
 import io.ringfence.internal.replica.ReplicaActor;
 import io.ringfence.internal.replica.Storage;
 import io.ringfence.internal.request.ClientGatewayActor;
+import io.ringfence.internal.request.KeyCheck;
 import io.ringfence.internal.request.ReaderActor;
 import io.ringfence.internal.request.RouterActor;
 import io.ringfence.internal.request.StatusActor;
@@ -144,9 +145,12 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
                 context.spawn(
                         WatchersActor.create(shared, machine, router), WATCHERS, sameDispatcher);
         this.refs = new Refs(replica, router, reader, status, leadership, watchers);
+        KeyCheck keys = new KeyCheck(machine.stateMachine());
         context.spawn(
                 ClientGatewayActor.create(
-                        refs::takeAll, router, gateway -> greeting(shared, gateway)),
+                        all -> refs.takeAll(keys.admit(all)),
+                        router,
+                        gateway -> greeting(shared, gateway)),
                 GroupNodes.GATEWAY,
                 sameDispatcher);
         this.shutdown = new GroupShutdown(context.getSystem(), shared, router);
