@@ -20,10 +20,12 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -82,6 +84,29 @@ class WatchTest {
                 .extracting(change -> change.at().index())
                 .isSorted()
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    @Tag("ci")
+    void aNodeWithoutALeaderDoesNotReportThatNothingHasChanged() {
+        start(VOTERS);
+        TestNode alone = nodes.get(2);
+        alone.awaitCaughtUp();
+        Index next = alone.status().last().index().next();
+        Supplier<Outcome<?>> poll =
+                () ->
+                        alone.group()
+                                .changes("get", next, Duration.ofMillis(100))
+                                .toCompletableFuture()
+                                .join();
+        assertThat(poll.get()).isInstanceOf(Outcome.Done.class);
+
+        TestNode.closeAll(nodes.subList(0, 2));
+
+        alone.await(
+                () ->
+                        assertThat(poll.get().toString())
+                                .contains("NotServing", "reaches no leader"));
     }
 
     @Test

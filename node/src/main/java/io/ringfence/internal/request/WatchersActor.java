@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -46,6 +47,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
             Executor afterOutcomes) {}
 
     private static final String LEAVING = "this node leaves the cluster";
+    private static final String LEADERLESS = "this node reaches no leader, and may miss changes";
     private static final String UNCOMPARED = "this node is not known to be of the cluster's group";
 
     /** Each watcher gets its own copy of a change, so many watchers are served in portions. */
@@ -61,6 +63,7 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
     private final AtomicBoolean applied = new AtomicBoolean();
 
     private List<Watcher> watchers = new ArrayList<>();
+    private OptionalLong leaderlessSinceMillis = OptionalLong.empty();
     private boolean leaving;
     private long waitingBytes;
     private long undeliveredBytes;
@@ -175,13 +178,25 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
             outcome = stalled().map(why -> new Outcome.Rejected<>(new Rejection.NotServing(why)));
         }
         if (outcome.isEmpty() && shared.clock().nowMillis() >= watcher.deadlineMillis()) {
-            outcome = Optional.of(watcher.pendingWatch().onTimeout());
+            outcome = Optional.of(onTimeout(watcher.pendingWatch()));
         }
         if (outcome.isEmpty()) return false;
         waitingBytes -= WaitingBytes.of(watcher.request().operation().payload());
         respond(watcher, outcome.get());
         if (outcome.get() instanceof Outcome.Done<Payload> done) sent(done.result(), watcher);
         return true;
+    }
+
+    /** A node that is cut off cannot say that nothing has changed, and another node may know. */
+    private Outcome<Payload> onTimeout(PendingWatch watch) {
+        long failoverMillis = shared.settings().leader().checkQuorumMillis();
+        boolean cutOff =
+                leaderlessSinceMillis.isPresent()
+                        && shared.clock().nowMillis() - leaderlessSinceMillis.getAsLong()
+                                > failoverMillis;
+        return cutOff && watch.elsewhere().isPresent()
+                ? new Outcome.Rejected<>(notServing(LEADERLESS))
+                : watch.onTimeout();
     }
 
     private boolean awaitsDelivery() {
@@ -245,6 +260,11 @@ public final class WatchersActor extends AbstractBehavior<WatchersMessage> {
 
     private Behavior<WatchersMessage> onServingSeen(ServingSeen m) {
         serving.add(m.serving());
+        if (m.serving() instanceof ServingState.Serving) {
+            leaderlessSinceMillis = OptionalLong.empty();
+        } else if (leaderlessSinceMillis.isEmpty()) {
+            leaderlessSinceMillis = OptionalLong.of(shared.clock().nowMillis());
+        }
         return completeReady();
     }
 
