@@ -192,12 +192,12 @@ public record ReplicaSetup<C, R>(
     }
 
     private ReplicaSetup<C, R> with(Map<String, ?> settings) {
-        return withOverrides(ConfigFactory.parseMap(settings).withFallback(overrides));
+        return withOverrides(ConfigFactory.parseMap(settings));
     }
 
-    /** Replaces the overrides with the given settings. */
+    /** Adds settings, which take precedence over those of earlier calls. */
     public ReplicaSetup<C, R> withOverrides(Config settings) {
-        return changed(copy -> copy.overrides = settings);
+        return changed(copy -> copy.overrides = settings.withFallback(overrides));
     }
 
     /**

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.api.VotersDowning;
 import io.ringfence.internal.membership.DowningActor;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,17 @@ class RingfenceConfigTest {
     private static Config load(String overrides) {
         return RingfenceConfig.load(
                 ConfigFactory.parseString("ringfence.replica = r1\n" + overrides));
+    }
+
+    @Test
+    void theOverridesOfASetupKeepItsEarlierSettings() {
+        Config overrides =
+                ReplicaSetup.of(Group.of("g", new Counter(false)), Path.of("data"))
+                        .withNode("r1", "127.0.0.1:25520")
+                        .withOverrides(ConfigFactory.parseString("ringfence.replica = r2"))
+                        .overrides();
+        assertThat(overrides.getString("ringfence.replica")).isEqualTo("r2");
+        assertThat(overrides.getInt("akka.remote.artery.canonical.port")).isEqualTo(25520);
     }
 
     @Test
