@@ -1,7 +1,6 @@
 package io.ringfence.internal.message;
 
 import akka.actor.typed.ActorRef;
-
 import io.ringfence.SnapshotFailure;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
@@ -12,10 +11,8 @@ import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.SnapshotChunkMessage;
-
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** The messages of a replica. */
@@ -55,16 +52,7 @@ public interface ReplicaMessage {
             ReadTime time,
             boolean confirmed,
             ActorRef<LeaderMessage.QueryAnswered> replyTo)
-            implements ToMachine {
-        public RunQuery(
-                long request,
-                Index at,
-                Payload query,
-                OptionalLong none,
-                ActorRef<LeaderMessage.QueryAnswered> replyTo) {
-            this(request, at, query, ReadTime.ZERO, false, replyTo);
-        }
-    }
+            implements ToMachine {}
 
     /** Entities that queries wait for were read from disk. */
     record EntitiesLoaded() implements ToMachine {}

@@ -24,8 +24,10 @@ import io.ringfence.internal.message.ReaderMessage.Take;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.Moment;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.Tick;
 import io.ringfence.protocol.replica.ReplicaReads;
@@ -36,12 +38,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Serves reads from this node's replica: from its current state, or once that includes a given
- * entry. While there are reads, it polls the leader's commit index, to bound their staleness. It
- * also serves reads without a leader.
+ * entry. While there are reads, it polls the leader's commit index, to bound their staleness, and
+ * the replicated time. It also serves reads without a leader.
  */
 public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     /** The leader's response to the confirmation request with that number and send time. */
@@ -56,7 +57,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
      * A pending read.
      *
      * @param confirmsBefore the number of confirmation requests sent before it arrived
-     * @param first whether it follows an idle period, and so waits for a confirmation
+     * @param first whether it follows an idle period or the start, and so waits for a confirmation
      * @param running whether it was passed to the replica
      */
     private record Reading(
@@ -101,6 +102,9 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
     private Tick lastConfirmSent;
     private Tick lastReadAt;
     private Optional<Confirmed> confirmed = Optional.empty();
+    private Optional<ReadTime> leaderTime = Optional.empty();
+    private long leaderTimeAtMillis;
+    private long pollingSinceMillis;
     private long lastId;
     private long bytes;
 
@@ -158,11 +162,15 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         bytes += WaitingBytes.of(request.operation().payload());
         lastReadAt = shared.clock().tick();
         boolean first = !timers.isTimerActive(new Wake());
-        if (first) timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
+        if (first) {
+            pollingSinceMillis = lastReadAt.nowMillis();
+            timers.startTimerWithFixedDelay(new Wake(), shared.settings().tick());
+        }
+        boolean waits = first || confirmed.isEmpty();
         boolean hasTimeToWait = request.within().compareTo(FIRST_CONFIRM_WAIT.multipliedBy(3)) > 0;
         readings.put(
                 ++lastId,
-                new Reading(request, lastReadAt, confirmsSent, first && hasTimeToWait, false));
+                new Reading(request, lastReadAt, confirmsSent, waits && hasTimeToWait, false));
         tryRun(lastId);
         // Only the leader knows whether the awaited entry exists at all.
         if (readings.containsKey(lastId) && !readings.get(lastId).running()) confirm();
@@ -189,8 +197,20 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
             Payload query = reading.request().operation().payload();
             replica.tell(
                     new ReplicaMessage.RunQuery(
-                            id, v.at(), query, OptionalLong.empty(), queryAdapter));
+                            id, v.at(), query, time(view.get().state()), false, queryAdapter));
         }
+    }
+
+    /** This node's wall clock may be wrong, so it counts only until a leader has sent its time. */
+    private ReadTime time(ReplicaState state) {
+        Moment now = shared.clock().moment();
+        return leaderTime
+                .map(time -> time.plus(now.nowMillis() - leaderTimeAtMillis))
+                .orElseGet(
+                        () ->
+                                new ReadTime(
+                                        now.wallMillis(),
+                                        now.wallMillis() - state.log().stepsMillis()));
     }
 
     private boolean awaitsConfirmation(Reading reading) {
@@ -198,7 +218,7 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
                 confirmed.filter(c -> c.number() > reading.confirmsBefore()).isPresent();
         return reading.first()
                 && !isConfirmed
-                && reading.age(shared.clock().tick()) < FIRST_CONFIRM_WAIT.toMillis();
+                && shared.clock().nowMillis() - pollingSinceMillis < FIRST_CONFIRM_WAIT.toMillis();
     }
 
     private ReplicaReads.Wanted wanted(Reading reading) {
@@ -232,6 +252,8 @@ public final class ReaderActor extends AbstractBehavior<ReaderMessage> {
         confirmInFlight = false;
         if (!(m.outcome() instanceof Outcome.Done<Payload> done)) return this;
         confirmed = Optional.of(m);
+        leaderTime = ReadTime.decode(done.result());
+        leaderTimeAtMillis = shared.clock().nowMillis();
         freshness.confirmed(m.requestedAt(), done.at().index());
         checkAll();
         // Reads that arrived after this request was sent need a new one.
