@@ -2,7 +2,6 @@ package io.ringfence.app;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.internal.store.EntityBackup;
@@ -44,7 +43,6 @@ import io.ringfence.protocol.replica.GroupRecovery;
 import io.ringfence.protocol.replica.LostWrites;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
-
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

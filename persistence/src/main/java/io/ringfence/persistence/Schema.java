@@ -1,10 +1,6 @@
 package io.ringfence.persistence;
 
 import io.ringfence.persistence.jdbc.ForeignTables;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates, upgrades and validates the journal's tables. */
 public final class Schema {

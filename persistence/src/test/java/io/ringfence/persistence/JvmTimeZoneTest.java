@@ -5,18 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.persistence.jdbc.UtcSockets;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
-import slick.jdbc.JdbcDataSource;
-
 import java.net.Socket;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -25,6 +14,13 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.SimpleTimeZone;
 import java.util.TimeZone;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import slick.jdbc.JdbcDataSource;
 
 @Isolated
 class JvmTimeZoneTest {
@@ -64,6 +60,7 @@ class JvmTimeZoneTest {
     }
 
     @Test
+    @SuppressWarnings("ThreeLetterTimeZoneID") // such a zone is the subject
     void whereTheDriverSendsTheZoneAnAbbreviationGetsTheNameOfItsRegion() throws Exception {
         TimeZone.setDefault(TimeZone.getTimeZone("JST"));
         ZoneId zone = ZoneId.systemDefault();

@@ -3,7 +3,6 @@ package io.ringfence.persistence;
 import static io.ringfence.persistence.NoteSystem.GROUP;
 import static io.ringfence.persistence.NoteSystem.R1;
 import static io.ringfence.persistence.NoteSystem.R2;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorRef;
@@ -20,27 +19,13 @@ import akka.persistence.PersistentEnvelope;
 import akka.persistence.PersistentRepr;
 import akka.persistence.journal.Tagged;
 import akka.testkit.TestProbe;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-
 import io.ringfence.persistence.journal.JournalInsert;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.replica.Event;
-
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
-import scala.concurrent.duration.FiniteDuration;
-import scala.jdk.javaapi.CollectionConverters;
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -50,6 +35,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Compares the journal with the plugin's on one database: their rows must be identical. */
 class ReplicaJournalTest {

@@ -48,7 +48,6 @@ import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Session;
 import io.ringfence.protocol.session.Sessions;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,11 +2,9 @@ package io.ringfence.persistence;
 
 import static io.ringfence.persistence.Samples.FIRST;
 import static io.ringfence.persistence.Samples.R1;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.persistence.timeline.Acknowledgements;
 import io.ringfence.persistence.timeline.GuardedLock;
 import io.ringfence.persistence.timeline.JournalGuard;
@@ -14,17 +12,15 @@ import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.LostWrites;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
-
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /** A process that is killed is one whose {@link Acknowledgements} are not closed. */
 class TimelineTest {

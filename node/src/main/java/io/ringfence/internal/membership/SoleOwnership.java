@@ -2,7 +2,6 @@ package io.ringfence.internal.membership;
 
 import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.timeline.JournalGuard;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

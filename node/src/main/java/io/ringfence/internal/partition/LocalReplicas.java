@@ -1,7 +1,6 @@
 package io.ringfence.internal.partition;
 
 import akka.actor.CoordinatedShutdown;
-
 import io.ringfence.Registration;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
@@ -26,10 +25,6 @@ import io.ringfence.protocol.partition.HostingRules.Held;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.RecoveryRules;
 import io.ringfence.protocol.partition.Row;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,6 +42,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts, stops and deletes the replicas of this node, as {@link HostingRules} decides. Only {@link

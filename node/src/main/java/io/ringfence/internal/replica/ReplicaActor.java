@@ -18,7 +18,6 @@ import akka.persistence.typed.javadsl.EffectBuilder;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.SignalHandler;
-
 import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.internal.context.GroupContext;
@@ -72,7 +71,6 @@ import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.VolatileState;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

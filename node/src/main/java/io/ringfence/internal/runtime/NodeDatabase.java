@@ -2,7 +2,6 @@ package io.ringfence.internal.runtime;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
@@ -13,11 +12,9 @@ import io.ringfence.persistence.journal.StoreIdentity;
 import io.ringfence.persistence.journal.StoreRecord;
 import io.ringfence.persistence.timeline.Acknowledgements;
 import io.ringfence.persistence.timeline.GuardedLock;
-
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.Optional;
 
 /** The database of a node's journals: an embedded server, or an external one. */
 public final class NodeDatabase implements AutoCloseable {

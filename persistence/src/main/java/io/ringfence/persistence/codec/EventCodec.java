@@ -9,7 +9,6 @@ import static io.ringfence.persistence.codec.ValueCodec.leader;
 import static io.ringfence.persistence.codec.ValueCodec.proto;
 import static io.ringfence.persistence.codec.ValueCodec.term;
 import static io.ringfence.persistence.codec.ValueCodec.text;
-
 import static java.util.Map.entry;
 
 import io.ringfence.persistence.CorruptRecord;
@@ -17,7 +16,6 @@ import io.ringfence.persistence.proto.Proto;
 import io.ringfence.persistence.proto.Proto.EventRecord;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.replica.Event;
-
 import java.util.Map;
 import java.util.Optional;
 

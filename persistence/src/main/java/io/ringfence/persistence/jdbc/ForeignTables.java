@@ -1,9 +1,7 @@
 package io.ringfence.persistence.jdbc;
 
 import com.typesafe.config.Config;
-
 import io.ringfence.persistence.StartupException;
-
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

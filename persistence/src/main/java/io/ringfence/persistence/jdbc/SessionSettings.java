@@ -3,7 +3,6 @@ package io.ringfence.persistence.jdbc;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

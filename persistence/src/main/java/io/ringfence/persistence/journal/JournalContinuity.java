@@ -1,17 +1,14 @@
 package io.ringfence.persistence.journal;
 
 import akka.persistence.jdbc.config.EventJournalTableConfiguration;
-
 import io.ringfence.persistence.jdbc.ForeignTables;
-
-import org.postgresql.PGConnection;
-
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.postgresql.PGConnection;
 
 /**
  * Keeps gaps out of a journal. A pool reconnects silently, perhaps to a server that lacks the last

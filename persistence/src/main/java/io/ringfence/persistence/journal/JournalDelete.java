@@ -4,7 +4,6 @@ import static io.ringfence.persistence.jdbc.ForeignTables.quoted;
 
 import akka.persistence.jdbc.config.EventJournalTableColumnNames;
 import akka.persistence.jdbc.config.EventJournalTableConfiguration;
-
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

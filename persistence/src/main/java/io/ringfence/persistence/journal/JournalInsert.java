@@ -5,11 +5,7 @@ import static io.ringfence.persistence.jdbc.ForeignTables.quoted;
 import akka.persistence.PersistentRepr;
 import akka.persistence.jdbc.config.EventJournalTableColumnNames;
 import akka.persistence.jdbc.config.EventJournalTableConfiguration;
-
 import io.ringfence.persistence.jdbc.ForeignTables;
-
-import org.postgresql.util.ByteBufferByteStreamWriter;
-
 import java.nio.ByteBuffer;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -17,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.postgresql.util.ByteBufferByteStreamWriter;
 
 /**
  * Inserts rows into the plugin's event table with one statement, and therefore atomically. Omitted

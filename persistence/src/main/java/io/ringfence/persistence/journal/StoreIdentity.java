@@ -1,12 +1,10 @@
 package io.ringfence.persistence.journal;
 
 import com.typesafe.config.Config;
-
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Schema;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.jdbc.ForeignTables;
-
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -2,16 +2,14 @@ package io.ringfence.persistence.timeline;
 
 import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.journal.PropertiesFile;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Mark} of each replica of a node, in memory and in its data directory. A process knows

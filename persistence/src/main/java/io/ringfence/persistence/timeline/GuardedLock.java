@@ -8,7 +8,6 @@ import io.ringfence.persistence.StartupException;
 import io.ringfence.persistence.journal.StoreIdentity;
 import io.ringfence.persistence.snapshot.ChunkConnections;
 import io.ringfence.protocol.replica.ReplicaState;
-
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -2,7 +2,6 @@ package io.ringfence.persistence.timeline;
 
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.replica.ReplicaState;
-
 import java.util.Optional;
 
 /** Compares the journal of one replica with what that replica has acknowledged. */

@@ -1,7 +1,6 @@
 package io.ringfence.persistence.timeline;
 
 import io.ringfence.protocol.replica.ReplicaState;
-
 import java.util.Optional;
 
 /**

@@ -11,7 +11,6 @@ import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Snapshot;
-
 import java.util.List;
 import java.util.Optional;
 

@@ -10,7 +10,6 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.ringfence.protocol.replica;
 
 import io.ringfence.protocol.Incarnation;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

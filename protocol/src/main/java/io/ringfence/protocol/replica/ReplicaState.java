@@ -18,7 +18,6 @@ import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.LogSummary;
 import io.soabase.recordbuilder.core.RecordBuilder;
-
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;

@@ -2,11 +2,9 @@ package io.ringfence.protocol.replica;
 
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.voter;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Incarnation;
-
 import org.junit.jupiter.api.Test;
 
 class LostWritesTest {

@@ -1,12 +1,10 @@
 package io.ringfence.app.command.mistakes;
 
 import static io.ringfence.TestMember.TIMEOUT;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.app.command.mistakes.Scenario.Layout;
 import io.ringfence.app.command.mistakes.Scenario.Procedure;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

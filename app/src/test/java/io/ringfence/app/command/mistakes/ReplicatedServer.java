@@ -3,12 +3,10 @@ package io.ringfence.app.command.mistakes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.ReplicaId;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
