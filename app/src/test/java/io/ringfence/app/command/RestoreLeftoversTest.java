@@ -8,6 +8,7 @@ import io.ringfence.ReadModel;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.app.command.support.Exit;
 import io.ringfence.entities.Shop;
+import io.ringfence.machines.AtomicCounter;
 import io.ringfence.persistence.Database;
 import java.nio.file.Path;
 import java.util.List;
@@ -77,6 +78,26 @@ class RestoreLeftoversTest {
 
         restore(Exit.OK, node("new", "r1", 2), 2);
         assertFilled(scene.start(node("new", "r1", 2)), shop(2), 1);
+    }
+
+    /** The chunks of the snapshot are written before the journal that names them. */
+    @Test
+    void anInterruptedRestoreStartsNoEmptyGroup() throws Exception {
+        voters = List.of("r1");
+        scene = new RestoreScene(root, "r1");
+        var counter = Group.of("counter", AtomicCounter.machine()).withVoters(voters);
+        scene.start(withSchema("old", scene.setup("old", "r1", counter)));
+        scene.backUp("counter", "saved");
+        scene.stop();
+        ReplicaSetup<?, ?> node = withSchema("later", scene.setup("new", "r1", counter));
+        scene.offline(Exit.OK, node, "restore", scene.path("saved"), "--group=counter");
+        // Only the event remains that any start of an empty replica writes.
+        server.execute("DELETE FROM later.event_journal WHERE sequence_number > 1");
+        server.execute("DELETE FROM later.snapshot");
+
+        scene.start(node);
+
+        scene.awaitUnready("r1", "was restored from a backup, but has no data");
     }
 
     private void fillAndFreeze(int partitions, String... nodes) throws InterruptedException {

@@ -1,9 +1,7 @@
 package io.ringfence.internal.runtime;
 
 import akka.actor.typed.ActorSystem;
-
 import com.typesafe.config.Config;
-
 import io.ringfence.Group;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.Callbacks;
@@ -17,10 +15,6 @@ import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.snapshot.ReplicaRows;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.message.Consent;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +23,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Decides which of its groups a starting node may create without an operator (ADR 0087). */
 public final class EmptyGroups {
@@ -62,11 +58,7 @@ public final class EmptyGroups {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) return;
         try {
             Set<String> stored = new ReplicaRows(Journal.database(settings)).groupsOf(here);
-            for (Group<?, ?, ?> group : groups) {
-                boolean creates = !Rosters.of(group, here, settings).isJoining();
-                if (creates && !stored.contains(group.name())) decide(group, stored);
-                else GroupCreation.of(system, group.name()).unasked(Consent.TACIT);
-            }
+            groups.forEach(group -> decide(group, stored));
         } catch (ChunkFailure.Unavailable e) {
             Consent unknown =
                     Consent.objection(here + " cannot read its journal: " + e.getMessage());
@@ -78,6 +70,10 @@ public final class EmptyGroups {
     private void decide(Group<?, ?, ?> group, Set<String> stored) {
         String name = group.name();
         GroupCreation creation = GroupCreation.of(system, name);
+        if (Rosters.of(group, here, settings).isJoining()) {
+            creation.unasked(Consent.TACIT);
+            return;
+        }
         // Restored partitions need a new placement table, which then checks every node's backup.
         if (RestoreMark.read(directory, name).isPresent()) {
             creation.unasked(Consent.REQUESTED);
@@ -88,6 +84,7 @@ public final class EmptyGroups {
         if (restored.contains(name)) creation.markLeftOutOfRestore();
         Optional<String> objection = objection(name, stored);
         creation.unasked(objection.map(Consent::objection).orElse(Consent.TACIT));
+        if (stored.contains(name)) return;
         String rebuilt = "If the other voters have that data, they rebuild this replica. ";
         objection.ifPresent(
                 why ->
@@ -104,6 +101,8 @@ public final class EmptyGroups {
         if (restored.contains(group)) {
             return Optional.of("%s was restored from a backup, but %s".formatted(here, missing));
         }
+        // An objection counts only while the log is empty. These rows are then a remainder.
+        if (stored.contains(group)) return Optional.of(here + " " + missing);
         SortedSet<String> unnamed = new TreeSet<>(stored);
         for (Group<?, ?, ?> each : groups) {
             unnamed.remove(each.name());
