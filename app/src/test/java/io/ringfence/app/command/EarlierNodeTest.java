@@ -2,15 +2,12 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Sink;
-
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -28,12 +25,6 @@ import io.ringfence.entities.Shop.Stock;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.EntityOutbox;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,6 +36,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A service without a replica is the seed, and outlives two changes of the number of partitions.
@@ -77,7 +72,7 @@ class EarlierNodeTest {
         serve(start("r1", 1));
         assertThat(each(n -> stock.submit(new Stock.Add("a" + n, 10), TIMEOUT))).containsOnly(10L);
 
-        change("n1", 3);
+        change("n1", 3, false);
         assertThat(each(n -> stock.submit(new Stock.Add("a" + n, 10), TIMEOUT))).containsOnly(20L);
 
         ReplicaHost<?, ?> frozen = start("r1", 1);
@@ -86,7 +81,7 @@ class EarlierNodeTest {
         awaitStatus("The node r1 at", "belongs to an earlier group named shop");
 
         List<CompletableFuture<?>> earlierWatches = watch(15, -1);
-        change("m1", 2);
+        change("m1", 2, true);
         List<CompletableFuture<?>> watches = watch(15, 16);
         assertThat(each(n -> stock.submit(new Stock.Add("a" + n, 1), TIMEOUT))).containsOnly(16L);
         for (var watch : watches) assertThat(watch).succeedsWithin(TIMEOUT);
@@ -139,11 +134,14 @@ class EarlierNodeTest {
                 .toList();
     }
 
-    private void change(String node, int partitions) throws IOException, InterruptedException {
+    /** A frozen node that keeps running stops when the later group serves. */
+    private void change(String node, int partitions, boolean keepsRunning)
+            throws IOException, InterruptedException {
         String backup = root.resolve("for-" + node).toString();
         online("backup", "--freeze", backup);
         http.close();
-        host.close();
+        ActorSystem<?> frozen = host.system();
+        if (!keepsRunning) host.close();
         run(
                 "restore",
                 backup,
@@ -152,6 +150,7 @@ class EarlierNodeTest {
                 "--voters=" + node,
                 "--data-dir=" + root.resolve(node));
         serve(start(node, partitions));
+        assertThat(frozen.getWhenTerminated()).succeedsWithin(TIMEOUT);
     }
 
     private ReplicaHost<?, ?> start(String node, int partitions) throws InterruptedException {
