@@ -1,8 +1,6 @@
 package io.ringfence.api;
 
-import io.ringfence.api.internal.QueryContext;
 import io.ringfence.protocol.EntryId;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

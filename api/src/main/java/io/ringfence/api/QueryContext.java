@@ -1,6 +1,4 @@
-package io.ringfence.api.internal;
-
-import io.ringfence.api.Context;
+package io.ringfence.api;
 
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -9,12 +7,12 @@ import java.util.function.Supplier;
  * Carries the context of a query through a state machine's override that has no parameter for it,
  * and that calls the default implementation or another state machine.
  */
-public final class QueryContext {
+final class QueryContext {
     private static final ThreadLocal<Context> CURRENT = new ThreadLocal<>();
 
     private QueryContext() {}
 
-    public static <R> R during(Context context, Supplier<R> query) {
+    static <R> R during(Context context, Supplier<R> query) {
         Context outer = CURRENT.get();
         CURRENT.set(context);
         try {
@@ -25,7 +23,7 @@ public final class QueryContext {
     }
 
     /** Empty outside {@link #during}. */
-    public static Optional<Context> current() {
+    static Optional<Context> current() {
         return Optional.ofNullable(CURRENT.get());
     }
 }
