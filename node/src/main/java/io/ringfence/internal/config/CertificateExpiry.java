@@ -2,15 +2,9 @@ package io.ringfence.internal.config;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
-
 import com.typesafe.config.Config;
-
 import io.ringfence.api.internal.tls.ArteryTls;
 import io.ringfence.persistence.StartupException;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -21,6 +15,8 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports when the certificates of one port expire. Open connections outlive a certificate, so
@@ -53,7 +49,9 @@ public record CertificateExpiry(List<Path> files) {
     public double remainingSeconds() {
         double seconds = Double.POSITIVE_INFINITY;
         try {
-            for (Path file : files) seconds = Math.min(seconds, remaining(read(file)).toSeconds());
+            for (Path file : files) {
+                seconds = Math.min(seconds, (double) remaining(read(file)).toSeconds());
+            }
             return seconds;
         } catch (StartupException e) {
             return 0;
