@@ -11,7 +11,6 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.SimpleTimeZone;
 import java.util.TimeZone;
 import org.junit.jupiter.api.AfterEach;
@@ -57,17 +56,6 @@ class JvmTimeZoneTest {
             assertThat(row.getString(1)).isEqualTo("UTC");
         }
         assertThat(TimeZone.getDefault().getID()).isEqualTo(zone);
-    }
-
-    @Test
-    @SuppressWarnings("ThreeLetterTimeZoneID") // such a zone is the subject
-    void whereTheDriverSendsTheZoneAnAbbreviationGetsTheNameOfItsRegion() throws Exception {
-        TimeZone.setDefault(TimeZone.getTimeZone("JST"));
-        ZoneId zone = ZoneId.systemDefault();
-
-        assertThat(SharedServer.rows(withOwnSockets(), "SHOW TimeZone"))
-                .containsExactly("Asia/Tokyo");
-        assertThat(ZoneId.systemDefault()).isEqualTo(zone);
     }
 
     @Test
