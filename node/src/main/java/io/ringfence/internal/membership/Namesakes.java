@@ -66,8 +66,9 @@ record Namesakes(
             // The nodes that have not responded yet may be the ones that serve.
             Decision decision = compared ? decision(each) : Decision.PROCEED;
             waits |= decision == Decision.WAIT;
-            if (decision == Decision.STOP)
-                whyStopped = whyStopped.or(() -> Optional.of(whyStopped(each)));
+            if (decision == Decision.STOP && whyStopped.isEmpty()) {
+                whyStopped = Optional.of(whyStopped(each));
+            }
         }
         return new Verdict(
                 compared,
@@ -95,8 +96,9 @@ record Namesakes(
     }
 
     private GroupIdentity serving(String group) {
-        if (own.get(group).own().filter(GroupIdentity::isFinal).isPresent())
+        if (own.get(group).own().filter(GroupIdentity::isFinal).isPresent()) {
             return GroupIdentity.NONE;
+        }
         return elsewhere(group)
                 .filter(replica -> replica.activity() == Activity.SERVING)
                 .map(Precedence.Replica::identity)
