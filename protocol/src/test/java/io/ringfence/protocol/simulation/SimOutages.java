@@ -5,6 +5,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.partition.ReadinessRules.State;
 import io.ringfence.protocol.partition.Row;
+import io.ringfence.protocol.replica.GroupRecovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -155,12 +156,18 @@ final class SimOutages {
         List<State> own =
                 IntStream.range(0, rows.size())
                         .filter(p -> rows.get(p).nodes().contains(n.id.name()))
-                        .mapToObj(p -> state(n.id.name(), p))
+                        .mapToObj(p -> lacksOrigin(n, p) ? State.UNFIT : state(n.id.name(), p))
                         .toList();
         boolean moves =
                 rows.stream().anyMatch(row -> row.move().isPresent())
                         || !rows.equals(cluster.placement().rows());
         return own.contains(State.READY) && !own.contains(State.UNFIT) && !moves;
+    }
+
+    /** After a recovery, a voter is not sound until it has the log of the recovery source. */
+    private boolean lacksOrigin(SimNode node, int partition) {
+        SimNode n = cluster.partitions().get(partition).beside(node);
+        return n.up && GroupRecovery.missingOrigin(n.state).isPresent();
     }
 
     private boolean isReady(SimNode n) {
