@@ -10,7 +10,6 @@ import io.ringfence.internal.context.GroupCreation;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -103,8 +102,9 @@ public final class Initialization {
         if (problems.isEmpty() && !created.isEmpty()) {
             return new Outcome.Done<>(List.copyOf(created), EntryId.ZERO);
         }
-        if (problems.isEmpty())
+        if (problems.isEmpty()) {
             problems.add(String.join(", ", all.keySet()) + ": " + EXISTS.reason());
+        }
         if (!created.isEmpty()) problems.add("created: " + String.join(", ", created));
         String reason = String.join("; ", problems);
         return unknown || !created.isEmpty()

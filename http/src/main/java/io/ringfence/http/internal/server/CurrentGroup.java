@@ -7,7 +7,6 @@ import io.ringfence.http.ServingLog;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.protocol.ServingState;
-
 import java.util.List;
 import java.util.Optional;
 
@@ -66,8 +65,7 @@ public abstract class CurrentGroup<C, R> implements OperatedGroup<C, R> {
         GroupHandle<C, R> handle = handle();
         if (!rejectsWhileJoining || handle.equals(joined.orElse(null))) return handle;
         if (!(handle.serving() instanceof ServingState.Serving)) {
-            throw new Refusal(
-                    Problem.notServing("the node has not met a leader yet: " + whyDown()));
+            throw new Refusal(Problem.notServing("the node is joining its cluster; " + whyDown()));
         }
         joined = Optional.of(handle);
         return handle;
