@@ -4,18 +4,14 @@ import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
-
 import io.ringfence.api.internal.tls.GuardedEngine;
-
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import scala.Option;
 import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.reflect.ClassTag;
-
-import java.util.List;
-
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLSession;
 
 /**
  * Closes a TLS connection of Artery on which a record is too long for Akka. Without it such a

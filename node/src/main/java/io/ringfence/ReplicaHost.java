@@ -4,11 +4,9 @@ import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.Ringfence.Afterwards;
@@ -45,10 +43,6 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.table.StateTable;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +57,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a replica with its data directory, an embedded PostgreSQL, and an actor system, which it

@@ -4,7 +4,6 @@ import static java.util.Map.entry;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.api.internal.LibraryDefaults;
 import io.ringfence.api.internal.tls.ArteryTls;
 import io.ringfence.internal.config.ClusterPort;
@@ -13,7 +12,6 @@ import io.ringfence.internal.config.ConfigValidator;
 import io.ringfence.internal.config.GuestConfig;
 import io.ringfence.internal.config.Rosters;
 import io.ringfence.protocol.ReplicaId;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,7 @@ package io.ringfence.api;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
-
 import com.typesafe.config.Config;
-
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.LibraryDefaults;
 import io.ringfence.api.internal.client.PartitionRouter;
@@ -16,7 +14,6 @@ import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Kinds;
 import io.ringfence.entity.internal.client.KindClient;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

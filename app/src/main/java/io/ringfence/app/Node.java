@@ -4,9 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
-
 import com.typesafe.config.Config;
-
 import io.ringfence.GroupHandle;
 import io.ringfence.KeyExpiry;
 import io.ringfence.ReplicaHost;
@@ -27,10 +25,6 @@ import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ServingState;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -39,6 +33,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A node in the foreground: a {@link ReplicaHost} with {@link OperatorHttp}. */
 public final class Node {

@@ -2,11 +2,9 @@ package io.ringfence.app;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.api.internal.tls.ArteryTls;
 import io.ringfence.http.Token;
 import io.ringfence.http.tls.PemFiles;
-
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -4,17 +4,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.http.Token;
 import io.ringfence.http.tls.PemFiles;
-
-import org.junit.jupiter.api.Test;
-
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class ProtectionTest {
     private static final Optional<Token> TOKEN = Optional.of(Token.of("s3cret"));
     private static final Optional<Path> CA = Optional.of(Path.of("ca.pem"));
-    private static final Optional<PemFiles> OWN =
-            Optional.of(new PemFiles(Path.of("node.pem"), Path.of("node.key")));
 
     private static Protection by(
             Optional<Token> token, Optional<PemFiles> own, Optional<Path> clients) {

@@ -1,7 +1,6 @@
 package io.ringfence.http;
 
 import com.typesafe.config.Config;
-
 import io.ringfence.HostedGroup;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.http.internal.message.Problem;
@@ -41,10 +40,6 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.SocketAddress;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
@@ -63,6 +58,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Internal: an HTTP server on its own thread. It outlives the actor system of a downed node, so

@@ -19,7 +19,6 @@ import io.ringfence.KeyExpiry;
 import io.ringfence.http.internal.message.ClientMemory;
 import io.ringfence.internal.config.CertificateExpiry;
 import io.ringfence.machines.Suite;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.ringfence.http;
 
 import com.typesafe.config.Config;
-
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -14,15 +13,13 @@ import io.ringfence.http.internal.server.Routes;
 import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.runtime.Trial;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP server for the operators of an application's groups. It offers the status page, health

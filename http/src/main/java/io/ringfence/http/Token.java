@@ -4,7 +4,6 @@ import io.ringfence.http.internal.token.Account;
 import io.ringfence.http.internal.token.TokenDamage;
 import io.ringfence.http.internal.token.TokenFile;
 import io.ringfence.http.internal.token.TokenLine;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;

@@ -3,7 +3,6 @@ package io.ringfence.sample;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
-
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
@@ -15,7 +14,6 @@ import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.Database;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

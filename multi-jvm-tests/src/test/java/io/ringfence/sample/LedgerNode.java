@@ -1,7 +1,6 @@
 package io.ringfence.sample;
 
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.Group;
 import io.ringfence.Ledger;
 import io.ringfence.Ledger.Command;
@@ -13,7 +12,6 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.DeliveryPolicy;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

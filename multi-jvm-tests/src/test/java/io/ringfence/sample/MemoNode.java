@@ -5,7 +5,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
-
 import io.ringfence.Group;
 import io.ringfence.HostedPartitions;
 import io.ringfence.ReplicaSetup;
@@ -19,7 +18,6 @@ import io.ringfence.entity.Migration;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.table.StateTable;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

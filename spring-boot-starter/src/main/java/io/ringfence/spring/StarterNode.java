@@ -3,7 +3,6 @@ package io.ringfence.spring;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
-
 import io.ringfence.Group;
 import io.ringfence.ReplicaSetup;
 import io.ringfence.api.internal.tls.ArteryTls;
@@ -17,9 +16,6 @@ import io.ringfence.internal.partition.RestoreMark;
 import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
-
-import org.springframework.util.FileSystemUtils;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Where this node runs and keeps its data, by the settings. Closing it deletes a temporary

@@ -9,7 +9,8 @@ import io.ringfence.entity.EntityClient;
 import io.ringfence.spring.StarterTest.Guests;
 import io.ringfence.spring.StarterTest.Orders;
 import io.ringfence.spring.StarterTest.Total;
-
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.generate.ClassNameGenerator;
@@ -29,9 +30,6 @@ import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 import org.springframework.javapoet.ClassName;
-
-import java.util.List;
-import java.util.Map;
 
 /** How the starter's beans are defined. No test here starts a replica. */
 class BeanDefinitionsTest {

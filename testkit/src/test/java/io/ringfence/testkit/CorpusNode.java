@@ -2,7 +2,6 @@ package io.ringfence.testkit;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Group;
@@ -24,7 +23,6 @@ import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.testkit.Corpus.Role;
 import io.ringfence.testkit.Corpus.Row;
 import io.ringfence.testkit.CorpusClass.Sample;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -28,10 +28,6 @@ import io.ringfence.app.command.local.NodeCommand;
 import io.ringfence.app.command.local.RecoveryCommands;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.LoadedSettings;
-
-import picocli.CommandLine;
-import picocli.CommandLine.IFactory;
-
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +35,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.IFactory;
 
 /**
  * The subcommands of {@code ringfence}, by name. Creating a subcommand reflects on its class, which

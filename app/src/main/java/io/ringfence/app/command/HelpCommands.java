@@ -3,7 +3,11 @@ package io.ringfence.app.command;
 import static java.util.stream.Collectors.partitioningBy;
 
 import io.ringfence.app.command.support.Exit;
-
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -14,12 +18,6 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.Callable;
 
 /** The commands {@code help}, {@code version} and {@code completion}, and the help's layout. */
 final class HelpCommands {

@@ -3,20 +3,17 @@ package io.ringfence.app.command;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
-
 import io.ringfence.app.command.support.Defaults;
 import io.ringfence.app.command.support.LoadedSettings;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.config.SettingNames;
-
-import picocli.CommandLine;
-import picocli.CommandLine.Model.OptionSpec;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Finds settings below {@code ringfence} that nothing reads. Most are misspelled. */
 final class UnknownSettings {

@@ -2,15 +2,12 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -22,14 +19,6 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.Token;
 import io.ringfence.machines.Suite;
 import io.ringfence.persistence.StartupException;
-
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,6 +26,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a client without a secret gets from a node with default settings. */
 class AccessTest {

@@ -2,12 +2,10 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -24,12 +22,6 @@ import io.ringfence.internal.ReplicaFiles;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.log.Snapshot;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +32,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The segments of hosts with PostgreSQL, through restarts and the operator's commands. */
 class EntityStorageTest {

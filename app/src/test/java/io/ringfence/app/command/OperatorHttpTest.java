@@ -3,7 +3,6 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ringfence.Group;
@@ -20,12 +19,6 @@ import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterReply;
 import io.ringfence.machines.Suite;
 import io.ringfence.protocol.ServingState;
-
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,6 +30,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Operator commands against an application with two groups of its own. */
 class OperatorHttpTest {
@@ -185,10 +182,12 @@ class OperatorHttpTest {
         Path file = root.resolve("tokens");
         Files.writeString(
                 file,
-                "#BEGIN-TOKENS\n"
-                        + "root name=root all\n"
-                        + "of-orders name=shop status@orders\n"
-                        + "#END-TOKENS\n");
+                """
+                #BEGIN-TOKENS
+                root name=root all
+                of-orders name=shop status@orders
+                #END-TOKENS
+                """);
         HttpListening guarded = HttpListening.at("127.0.0.1", 0).withToken(Token.read(file));
         try (OperatorHttp another = OperatorHttp.start(host, guarded)) {
             String base = "http://127.0.0.1:" + another.port();

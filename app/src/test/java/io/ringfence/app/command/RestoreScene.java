@@ -2,12 +2,10 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -18,7 +16,6 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.entities.Shop.Stock;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.StartupException;
-
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -3,10 +3,8 @@ package io.ringfence.app.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
@@ -18,12 +16,6 @@ import io.ringfence.outbox.Published;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.ReplicaId;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.ds.PGSimpleDataSource;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -37,6 +29,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** What an operator sees and does when a group with a read model is copied or recovered. */
 @Tag("release")

@@ -2,7 +2,6 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,18 +17,16 @@ import io.ringfence.app.command.support.Exit;
 import io.ringfence.entity.Entity;
 import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.StartupException;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** One host with PostgreSQL starts other releases on a restored backup of entities. */
 @Tag("ci")

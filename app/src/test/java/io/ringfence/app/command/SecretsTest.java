@@ -2,16 +2,13 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.Group;
 import io.ringfence.ReplicaSetup;
@@ -25,11 +22,6 @@ import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.Tls;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +30,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ringfence secrets}, and the nodes, services and commands that use its files. */
 class SecretsTest {

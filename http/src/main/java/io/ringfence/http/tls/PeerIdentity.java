@@ -1,9 +1,7 @@
 package io.ringfence.http.tls;
 
 import com.typesafe.config.Config;
-
 import io.ringfence.api.internal.tls.ArteryTls;
-
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;

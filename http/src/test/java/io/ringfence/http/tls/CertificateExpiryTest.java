@@ -3,18 +3,15 @@ package io.ringfence.http.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-
 import io.ringfence.CapturedLog;
 import io.ringfence.http.tls.Authority.Request;
 import io.ringfence.internal.config.CertificateExpiry;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class CertificateExpiryTest {
     @Test

@@ -2,19 +2,15 @@ package io.ringfence.internal.config;
 
 import akka.actor.AddressFromURIString;
 import akka.remote.artery.tcp.ConfigSSLEngineProvider;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-
 import io.ringfence.api.internal.tls.ArteryTls;
 import io.ringfence.persistence.StartupException;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps strangers from the port between nodes, which gives full control (ADR 0022). */
 public final class ClusterPort {

@@ -2,7 +2,6 @@ package io.ringfence.internal.context;
 
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.protocol.effects.OutboxQueue;
-
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

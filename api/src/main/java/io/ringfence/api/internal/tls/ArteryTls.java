@@ -3,17 +3,13 @@ package io.ringfence.api.internal.tls;
 import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.ssl.RotatingKeysSSLEngineProvider;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
-import scala.Option;
-
 import java.io.File;
 import java.util.Map;
-
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
+import scala.Option;
 
 /**
  * Akka's provider for PEM files, with a {@link GuardedEngine} around each engine. The settings name

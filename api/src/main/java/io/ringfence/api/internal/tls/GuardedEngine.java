@@ -1,7 +1,6 @@
 package io.ringfence.api.internal.tls;
 
 import java.nio.ByteBuffer;
-
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;

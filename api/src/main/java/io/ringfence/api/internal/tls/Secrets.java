@@ -1,7 +1,6 @@
 package io.ringfence.api.internal.tls;
 
 import com.typesafe.config.Config;
-
 import java.io.File;
 import java.util.Optional;
 

@@ -6,11 +6,6 @@ import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.app.command.Console;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Writes the certificates and the token of a cluster. */
 @Command(

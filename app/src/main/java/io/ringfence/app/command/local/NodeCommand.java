@@ -3,7 +3,6 @@ package io.ringfence.app.command.local;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-
 import io.ringfence.api.internal.tls.Secrets;
 import io.ringfence.app.Logging;
 import io.ringfence.app.Node;
@@ -22,21 +21,18 @@ import io.ringfence.internal.runtime.HostPort;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ReplicaId;
-
-import org.slf4j.LoggerFactory;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
-
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "node",

@@ -7,19 +7,16 @@ import io.ringfence.http.tls.PemFiles;
 import io.ringfence.http.tls.Tls;
 import io.ringfence.http.tls.TlsException;
 import io.ringfence.internal.client.Nodes;
-
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
-
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-
 import javax.net.ssl.SSLContext;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options of every command that talks to a running node. */
 public final class ClientOptions {

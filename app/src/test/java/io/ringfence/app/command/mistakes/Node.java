@@ -1,10 +1,8 @@
 package io.ringfence.app.command.mistakes;
 
 import akka.cluster.typed.Cluster;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.Group;
 import io.ringfence.HostedGroup;
 import io.ringfence.ReplicaHost;
@@ -17,7 +15,6 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ServingState;
-
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

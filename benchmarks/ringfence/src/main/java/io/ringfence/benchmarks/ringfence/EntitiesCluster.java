@@ -7,7 +7,6 @@ import io.ringfence.ReplicaRole;
 import io.ringfence.benchmarks.load.Directories;
 import io.ringfence.benchmarks.load.Tethered;
 import io.ringfence.benchmarks.ringfence.Entities.Writes;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package io.ringfence.benchmarks.ringfence;
 
 import com.zaxxer.hikari.HikariDataSource;
-
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.Group;
@@ -19,7 +18,6 @@ import io.ringfence.http.OperatorHttp;
 import io.ringfence.http.Token;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.table.StateTable;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

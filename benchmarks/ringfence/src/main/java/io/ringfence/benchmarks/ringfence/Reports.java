@@ -8,7 +8,6 @@ import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.ReplicaId;
-
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -11,7 +11,6 @@ import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -24,7 +24,6 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.protocol.Rejection;
-
 import java.io.ByteArrayOutputStream;
 import java.util.Map;
 import java.util.Optional;

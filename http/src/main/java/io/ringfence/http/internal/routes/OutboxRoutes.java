@@ -18,7 +18,6 @@ import io.ringfence.http.internal.status.StatusJson;
 import io.ringfence.internal.calls.OperatorCall;
 import io.ringfence.internal.calls.OperatorCall.Action;
 import io.ringfence.internal.calls.OutboxChange;
-
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.ringfence.http.internal.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.ringfence.HostedPartitions;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.Partition;
@@ -25,7 +24,6 @@ import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.ServingState;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.ringfence.http.internal.server;
 import io.ringfence.http.internal.message.PercentEncoding;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.token.Right;
-
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;

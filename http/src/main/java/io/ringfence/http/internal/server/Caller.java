@@ -5,7 +5,6 @@ import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.token.Account;
 import io.ringfence.http.internal.token.Right;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,9 @@
 package io.ringfence.http.internal.server;
 
 import io.ringfence.http.Token;
-
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.Optional;
 
 /** The valid tokens, reloaded from their file. One thread reloads, and any may read. */
 public final class CurrentTokens {

@@ -6,15 +6,13 @@ import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.server.Site.Found;
 import io.ringfence.http.internal.server.Site.Route;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Authorizes a request and passes it to its route. Called on the server's thread. */
 public record Dispatcher(Guard guard, BrowserGuard browsers) {

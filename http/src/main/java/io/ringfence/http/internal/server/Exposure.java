@@ -1,16 +1,13 @@
 package io.ringfence.http.internal.server;
 
 import com.typesafe.config.Config;
-
 import io.ringfence.http.HttpListening;
 import io.ringfence.http.tls.ServerTls;
 import io.ringfence.internal.config.ClusterPort;
 import io.ringfence.persistence.StartupException;
-
+import java.net.InetAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.net.InetAddress;
 
 /** Keeps a server without authentication off the network (ADR 0022). */
 public final class Exposure {

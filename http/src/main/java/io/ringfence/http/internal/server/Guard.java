@@ -4,7 +4,6 @@ import io.ringfence.http.Token;
 import io.ringfence.http.internal.message.Problem;
 import io.ringfence.http.internal.message.Refusal;
 import io.ringfence.http.internal.token.Account;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.Response;
 import io.ringfence.internal.context.UpgradeText;

@@ -5,7 +5,6 @@ import static io.ringfence.http.internal.token.TokenFile.END;
 import static io.ringfence.http.internal.token.TokenFile.refusal;
 
 import io.ringfence.http.internal.token.TokenFile.Entry;
-
 import java.util.List;
 
 /**

@@ -6,12 +6,10 @@ import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.status.StatusJson;
 import io.ringfence.internal.context.UpgradeText;
 import io.ringfence.outbox.OutboxStatus;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class RedactionTest {
     private static String redacted(Object status) {
