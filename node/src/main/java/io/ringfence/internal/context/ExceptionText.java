@@ -21,6 +21,14 @@ public final class ExceptionText {
 
     private ExceptionText() {}
 
+    /** A text that may say why a replica has halted, without what the state machine has thrown. */
+    public static String withoutMessages(String text) {
+        return text.replaceAll(
+                        "(?s)( threw [\\w.$]+): .*( for an event that|, which may not happen)",
+                        "$1$2")
+                .replaceAll("(?s)( cannot be decoded) \\(.*\\)(\\. Either )", "$1$2");
+    }
+
     /** A human-readable message. */
     public static String message(Throwable e) {
         return FailureText.message(e);

@@ -88,12 +88,17 @@ public record Dispatcher(Guard guard, BrowserGuard browsers) {
     }
 
     private static CompletionStage<Response> run(Route route, Request request, Found found) {
+        CompletionStage<Response> response = handle(route, request, found);
+        if (request.caller().seesData()) return response;
+        boolean isStatus = route.access().equals(Access.STATUS);
+        return response.thenApply(own -> isStatus || own.status() == 503 ? Redaction.of(own) : own)
+                .exceptionally(Failures::response);
+    }
+
+    private static CompletionStage<Response> handle(Route route, Request request, Found found) {
         try {
             route.access().check().accept(request, found.name());
-            CompletionStage<Response> response = route.handler().handle(request, found.name());
-            boolean redacts = !request.caller().seesData() && route.access().equals(Access.STATUS);
-            return (redacts ? response.thenApply(Redaction::of) : response)
-                    .exceptionally(Failures::response);
+            return route.handler().handle(request, found.name()).exceptionally(Failures::response);
         } catch (RuntimeException e) {
             return done(Failures.response(e));
         }

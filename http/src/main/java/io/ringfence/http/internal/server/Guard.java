@@ -24,8 +24,9 @@ public record Guard(Optional<CurrentTokens> tokens, Set<String> hidden) {
      * @throws Refusal 401 without a valid token
      */
     Caller caller(Request request, String group, boolean open) {
-        if (tokens.isEmpty() || open)
+        if (tokens.isEmpty() || open) {
             return Caller.anonymous(group, tokens.isEmpty() && !hidden.contains(group));
+        }
         Token current = tokens.get().get();
         String presented =
                 bearerToken(request.headers("Authorization"))

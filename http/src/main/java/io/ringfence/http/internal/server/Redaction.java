@@ -6,20 +6,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.ringfence.http.internal.message.Json;
 import io.ringfence.http.internal.message.Response;
+import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.UpgradeText;
 import io.ringfence.protocol.effects.Envelope;
 
-/** Removes from a status what quotes users' data: keys of entities, and errors of handlers. */
+/** Removes from a status what quotes users' data: keys of entities, and errors of their code. */
 final class Redaction {
     private static final String ERROR =
             "the leader's log has the error; a token or ringfence.inspector = on shows it here";
 
     private Redaction() {}
 
+    /** Takes a status, or an error that says why the node does not serve. */
     static Response of(Response status) {
-        if (status.status() != 200) return status;
+        if (status.header("Content-Type").filter(type -> type.endsWith("json")).isEmpty()) {
+            return status;
+        }
         Response redacted = Json.response(200, redacted(Json.read(status.body().toByteArray())));
-        return new Response(200, status.headers(), redacted.body(), status.stream());
+        return new Response(status.status(), status.headers(), redacted.body(), status.stream());
     }
 
     private static JsonNode redacted(JsonNode json) {
@@ -30,7 +34,9 @@ final class Redaction {
         } else if (json instanceof ArrayNode array) {
             for (int i = 0; i < array.size(); i++) array.set(i, redacted(array.get(i)));
         }
-        return json.isTextual() ? TextNode.valueOf(UpgradeText.withoutKeys(json.asText())) : json;
+        if (!json.isTextual()) return json;
+        return TextNode.valueOf(
+                ExceptionText.withoutMessages(UpgradeText.withoutKeys(json.asText())));
     }
 
     /** The error of a stopped outbox, and that of held messages, is Ringfence's own text. */

@@ -3,6 +3,8 @@ package io.ringfence.http.internal.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.http.internal.message.Json;
+import io.ringfence.http.internal.message.Problem;
+import io.ringfence.http.internal.message.Response;
 import io.ringfence.http.internal.status.StatusJson;
 import io.ringfence.internal.context.UpgradeText;
 import io.ringfence.outbox.OutboxStatus;
@@ -37,6 +39,15 @@ class RedactionTest {
         assertThat(redacted(outbox("messages.held", error)))
                 .contains("2 messages are held", "upgrade r2")
                 .doesNotContain("ann", "bob");
+    }
+
+    @Test
+    void aHealthCheckKeepsItsStatusAndLosesTheMessageOfAnException() {
+        String why = "apply threw java.lang.Error: ann owes 5 for an event that the leader applied";
+        Response response = Redaction.of(Problem.notServing(why).response());
+
+        assertThat(response.status()).isEqualTo(503);
+        assertThat(response.body().utf8()).contains("java.lang.Error").doesNotContain("ann owes");
     }
 
     @Test
