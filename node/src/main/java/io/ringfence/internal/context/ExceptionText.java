@@ -21,12 +21,18 @@ public final class ExceptionText {
 
     private ExceptionText() {}
 
-    /** A text that may say why a replica has halted, without what the state machine has thrown. */
+    /**
+     * A text that may say why a replica has halted or a snapshot failed, without what was thrown.
+     */
     public static String withoutMessages(String text) {
         return text.replaceAll(
                         "(?s)( threw [\\w.$]+): .*( for an event that|, which may not happen)",
                         "$1$2")
-                .replaceAll("(?s)( cannot be decoded) \\(.*\\)(\\. Either )", "$1$2");
+                .replaceAll("(?s)( cannot be decoded) \\(.*\\)(\\. Either )", "$1$2")
+                .replaceAll(
+                        "(the snapshot at [^(]*\\([\\w.$]+): .*(\\)\\. (The log is|This replica"
+                            + " keeps))",
+                        "$1$2");
     }
 
     /** A human-readable message. */

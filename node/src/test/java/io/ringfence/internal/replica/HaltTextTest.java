@@ -2,7 +2,9 @@ package io.ringfence.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.SnapshotFailure;
 import io.ringfence.internal.context.ExceptionText;
+import io.ringfence.protocol.EntryId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +23,20 @@ class HaltTextTest {
                         .contains("an event")
                         .doesNotContain("owes");
             }
+        }
+    }
+
+    @Test
+    void theMessageOfAFailedSnapshotIsLeftOutToo() {
+        Throwable cause = new IllegalStateException("the card (4111). The log is secret");
+        EntryId at = EntryId.of(3, 7);
+        for (SnapshotFailure failure :
+                List.of(
+                        SnapshotFailures.unwritten(at, cause),
+                        SnapshotFailures.unreadable(at, cause))) {
+            assertThat(ExceptionText.withoutMessages("r1: " + failure.reason()))
+                    .contains("(java.lang.IllegalStateException). ", "take a snapshot")
+                    .doesNotContain("4111", "secret");
         }
     }
 }
