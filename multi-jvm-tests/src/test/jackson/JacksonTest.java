@@ -8,9 +8,7 @@ import akka.actor.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
-
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.Group;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -22,15 +20,12 @@ import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.testkit.MachineCheck;
 import io.ringfence.testkit.MachineRun;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
-
-import scala.Option;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import scala.Option;
 
 class JacksonTest {
     public record AsJson(Instant at, Optional<String> note, Option<String> ofScala) {}

@@ -8,7 +8,6 @@ import io.ringfence.api.internal.codec.JacksonVersion;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.protocol.Roster;
-
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -17,7 +17,6 @@ import io.ringfence.protocol.MemberChange;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,6 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Source;
-
 import io.micrometer.observation.ObservationRegistry;
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
@@ -33,7 +32,6 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.effects.Metadata;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,7 @@ class InitializeWithoutHostTest {
     private static final Config NETWORK =
             ConfigFactory.parseString(
                     "akka.remote.artery.bind.hostname = \"0.0.0.0\", ringfence.trusted-network ="
-                        + " on");
+                            + " on");
 
     @Test
     void theGroupWaitsForInitialize() {

@@ -4,17 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-
 import com.typesafe.config.Config;
-
 import io.ringfence.internal.partition.PartitionsView;
-
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Path;
-import java.util.List;
 
 /** A node is back in the cluster, but its replicas do not run yet. */
 @Tag("ci")

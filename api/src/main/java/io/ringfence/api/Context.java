@@ -2,7 +2,6 @@ package io.ringfence.api;
 
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.Metadata;
-
 import java.time.Instant;
 import java.util.Map;
 

@@ -1,7 +1,6 @@
 package io.ringfence.api;
 
 import akka.actor.typed.ActorRef;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,14 @@
 package io.ringfence.machines;
 
 import io.ringfence.protocol.EntryId;
-
-import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * The keys that are attached to leases. A key exists as long as its lease is held under the token

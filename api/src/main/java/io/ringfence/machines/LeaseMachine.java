@@ -15,12 +15,10 @@ import io.ringfence.machines.LeaseReply.Granted;
 import io.ringfence.machines.LeaseReply.Held;
 import io.ringfence.machines.LeaseReply.Released;
 import io.ringfence.protocol.EntryId;
-
-import org.pcollections.TreePMap;
-
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.pcollections.TreePMap;
 
 /** The state machine of {@link WriterLease}. */
 final class LeaseMachine

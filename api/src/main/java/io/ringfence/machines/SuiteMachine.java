@@ -18,7 +18,6 @@ import io.ringfence.machines.RegistryReply.Deleted;
 import io.ringfence.machines.RegistryReply.Stored;
 import io.ringfence.machines.Suite.State;
 import io.ringfence.protocol.EntryId;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

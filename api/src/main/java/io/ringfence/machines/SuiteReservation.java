@@ -2,7 +2,6 @@ package io.ringfence.machines;
 
 import io.ringfence.api.Reservation;
 import io.ringfence.machines.EphemeralCommand.NextExpiry;
-
 import java.util.Optional;
 
 /**

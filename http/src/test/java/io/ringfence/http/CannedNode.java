@@ -3,7 +3,6 @@ package io.ringfence.http;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-
 import io.ringfence.FailoverBound;
 import io.ringfence.PartitionStatus;
 import io.ringfence.ReplicaStatus;
@@ -15,7 +14,6 @@ import io.ringfence.internal.partition.NodeReport;
 import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.Row;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

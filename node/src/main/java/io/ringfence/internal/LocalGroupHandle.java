@@ -7,7 +7,6 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.stream.javadsl.Source;
-
 import io.ringfence.FailoverBound;
 import io.ringfence.GroupBackup;
 import io.ringfence.GroupHandle;
@@ -54,7 +53,6 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.effects.EventId;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

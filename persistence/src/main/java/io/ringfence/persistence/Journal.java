@@ -3,10 +3,8 @@ package io.ringfence.persistence;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-
 import io.ringfence.persistence.jdbc.SessionSettings;
 import io.ringfence.protocol.ReplicaId;
-
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

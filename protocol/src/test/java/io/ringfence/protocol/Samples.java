@@ -32,7 +32,6 @@ import io.ringfence.protocol.replica.Action;
 import io.ringfence.protocol.replica.Discarded;
 import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.VolatileState;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package io.ringfence.testkit;
 import io.ringfence.api.Applied;
 import io.ringfence.api.Codec;
 import io.ringfence.api.StateMachine;
-
 import java.util.Optional;
 
 /** Checks one entry, with the states before and after it. */

@@ -3,7 +3,6 @@ package io.ringfence.testkit;
 import io.ringfence.api.Applied;
 import io.ringfence.api.StateMachine;
 import io.ringfence.internal.context.ExceptionText;
-
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;

@@ -7,7 +7,6 @@ import io.ringfence.api.StateMachine;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.entity.internal.store.EntityMap;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -23,7 +23,6 @@ import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.format.Feature;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

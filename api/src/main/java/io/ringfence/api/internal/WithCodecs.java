@@ -6,7 +6,6 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Reservation;
 import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -2,11 +2,9 @@ package io.ringfence.app.command;
 
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-
 import io.ringfence.CapturedLog;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
@@ -15,14 +13,12 @@ import io.ringfence.api.Outcome;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterReply;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A group that may have existed before is created only on an operator's request. */
 @Tag("ci")

@@ -3,7 +3,6 @@ package io.ringfence.app.command;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
 import static io.ringfence.app.command.RestoreScene.assertFilled;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.Group;
@@ -16,7 +15,11 @@ import io.ringfence.entities.Shop.Stock;
 import io.ringfence.machines.AtomicCounter;
 import io.ringfence.machines.CounterCommand;
 import io.ringfence.machines.CounterReply;
-
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,12 +27,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /** All groups of a node are restored into one directory, and none starts empty by mistake. */
 @Tag("ci")

@@ -1,7 +1,6 @@
 package io.ringfence.internal.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,11 +1,9 @@
 package io.ringfence.multijvm.scaling;
 
 import static io.ringfence.multijvm.scaling.LedgerCluster.items;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.ringfence.Ledger;
 import io.ringfence.multijvm.harness.Application;
 import io.ringfence.multijvm.harness.Await;
@@ -15,12 +13,6 @@ import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.upgrades.ReleasedBuild;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -31,6 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Four nodes with partitions are upgraded from the last release, while each of them sends

@@ -1,7 +1,6 @@
 package io.ringfence.internal.config;
 
 import com.typesafe.config.Config;
-
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

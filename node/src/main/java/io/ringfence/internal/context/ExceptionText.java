@@ -31,7 +31,7 @@ public final class ExceptionText {
                 .replaceAll("(?s)( cannot be decoded) \\(.*\\)(\\. Either )", "$1$2")
                 .replaceAll(
                         "(the snapshot at [^(]*\\([\\w.$]+): .*(\\)\\. (The log is|This replica"
-                            + " keeps))",
+                                + " keeps))",
                         "$1$2");
     }
 

@@ -2,11 +2,9 @@ package io.ringfence.internal.context;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
-
 import io.ringfence.api.internal.FactoryId;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.protocol.message.Consent;
-
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -11,7 +11,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ClusterEvent;
-
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.client.Actors;
 import io.ringfence.api.internal.client.Backlogs;
@@ -62,14 +61,12 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.session.Sessions;
-
-import org.slf4j.Logger;
-import org.slf4j.helpers.NOPLogger;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * The leader of a group, started by {@link LeaderManagerActor}. It executes the decisions of {@link

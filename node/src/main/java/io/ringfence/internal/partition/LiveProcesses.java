@@ -1,9 +1,7 @@
 package io.ringfence.internal.partition;
 
 import akka.cluster.UniqueAddress;
-
 import io.ringfence.api.internal.client.Deadline;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

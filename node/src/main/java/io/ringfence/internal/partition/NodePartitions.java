@@ -2,7 +2,6 @@ package io.ringfence.internal.partition;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.javadsl.Adapter;
-
 import io.ringfence.GroupHandle;
 import io.ringfence.Readiness;
 import io.ringfence.Registration;
@@ -31,10 +30,6 @@ import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.PlacementChange;
 import io.ringfence.protocol.partition.ReadinessRules;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +40,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The partitions of one group on one actor system. A thread of its own compares the placement table

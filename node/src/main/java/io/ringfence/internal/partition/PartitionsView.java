@@ -4,7 +4,6 @@ import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.ReadinessRules;
 import io.ringfence.protocol.partition.Room;
 import io.ringfence.protocol.partition.Row;
-
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;

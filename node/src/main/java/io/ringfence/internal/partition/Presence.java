@@ -6,13 +6,11 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
-
 import io.ringfence.RingfenceConfig;
 import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.internal.membership.ReachabilityState;
 import io.ringfence.protocol.partition.Placement;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -15,25 +15,21 @@ import akka.cluster.ddata.Replicator;
 import akka.cluster.ddata.ReplicatorSettings;
 import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.typed.Cluster;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.ReplicaIdentity;
 import io.ringfence.protocol.identity.GroupIdentity;
-
-import scala.concurrent.duration.FiniteDuration;
-
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import scala.concurrent.duration.FiniteDuration;
 
 /** The reports of all nodes, in Akka Distributed Data. Each node writes one register. */
 final class Reports {

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-
 import io.ringfence.api.Codec;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.Reservation;
@@ -16,7 +15,6 @@ import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.leader.ReadTime;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -38,7 +38,6 @@ import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.Remembered;
 import io.ringfence.protocol.session.Sessions;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -11,7 +11,6 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.leader.ReadTime;
-
 import java.util.Optional;
 import java.util.function.BiFunction;
 

@@ -9,7 +9,6 @@ import io.ringfence.api.internal.wire.Operation;
 import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

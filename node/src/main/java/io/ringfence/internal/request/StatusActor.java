@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.typed.Cluster;
-
 import io.ringfence.ReplicaStatus;
 import io.ringfence.api.internal.client.Asks;
 import io.ringfence.internal.context.GroupContext;
@@ -22,7 +21,6 @@ import io.ringfence.internal.message.StatusMessage.Report;
 import io.ringfence.internal.message.StatusMessage.ReportAll;
 import io.ringfence.internal.message.StatusMessage.Reported;
 import io.ringfence.protocol.ReplicaId;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,6 @@
 package io.ringfence.internal.runtime;
 
 import com.typesafe.config.Config;
-
 import io.ringfence.Group;
 import io.ringfence.api.internal.EventSourcedMachine;
 import io.ringfence.internal.config.Rosters;
@@ -17,14 +16,12 @@ import io.ringfence.persistence.Ownership;
 import io.ringfence.persistence.StartupException;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.replica.ReplicaState;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares the groups of a starting node with its data, so that none starts with a wrong number of

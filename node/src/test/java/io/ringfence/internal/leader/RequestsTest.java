@@ -3,7 +3,6 @@ package io.ringfence.internal.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
-
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringfence.api.Outcome;
@@ -19,11 +18,9 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.leader.LeaderAction;
 import io.ringfence.protocol.leader.ReadTime;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Each request that reached a leader has exactly one outcome. */
 class RequestsTest {

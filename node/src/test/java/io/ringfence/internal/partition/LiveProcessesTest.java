@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.Address;
 import akka.cluster.UniqueAddress;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 class LiveProcessesTest {
     private static final Address ADDRESS = new Address("akka", "test", "127.0.0.1", 25520);

@@ -29,14 +29,12 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What the leader and the replica make of a state whose file is gone, and of its growth. */
 class EntityDecisionsTest {

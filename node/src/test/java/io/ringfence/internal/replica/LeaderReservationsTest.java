@@ -3,7 +3,6 @@ package io.ringfence.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
-
 import io.ringfence.api.Outcome;
 import io.ringfence.internal.message.LeaderMessage;
 import io.ringfence.internal.message.ReplicaMessage;
@@ -21,14 +20,12 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 
 /** How the local replica hands out the timestamps that its leader reserved. */
 class LeaderReservationsTest {

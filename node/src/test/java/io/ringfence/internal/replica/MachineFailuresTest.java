@@ -4,14 +4,11 @@ import static io.ringfence.api.internal.codec.JsonFormat.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.failure;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
 import static io.ringfence.protocol.format.Feature.ORDERED_JSON;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
-
 import ch.qos.logback.classic.Level;
-
 import io.ringfence.CapturedLog;
 import io.ringfence.Counter;
 import io.ringfence.api.Outcome;
@@ -28,14 +25,6 @@ import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.session.Remembered;
-
-import org.junit.jupiter.api.Named;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +33,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every call into a state machine, with everything that it can throw, and with null results. */
 @Isolated("has a very deep stack, for which each garbage collection stops the JVM for a long time")

@@ -3,11 +3,9 @@ package io.ringfence.internal.replica;
 import static io.ringfence.api.internal.codec.JsonFormat.FIRST;
 import static io.ringfence.internal.replica.MachineDriver.replicated;
 import static io.ringfence.protocol.format.Feature.ORDERED_JSON;
-
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
@@ -22,16 +20,14 @@ import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.Remembered;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A state machine's JSON is in the data format that is active at each entry. */
 class MachineFormatTest {

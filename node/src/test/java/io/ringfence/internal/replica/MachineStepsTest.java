@@ -23,12 +23,10 @@ import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SpeculativeState;
 import io.ringfence.protocol.session.DecidingState;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** A leader's speculative state and a replica's state machine agree on steady time. */
 class MachineStepsTest {

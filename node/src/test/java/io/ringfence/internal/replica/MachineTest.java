@@ -1,7 +1,6 @@
 package io.ringfence.internal.replica;
 
 import static io.ringfence.internal.replica.Messages.entry;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,13 +25,11 @@ import io.ringfence.protocol.SessionLimits;
 import io.ringfence.protocol.leader.ReadTime;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
-
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 
 /** The user's state machine at one position of the log. */
 class MachineTest {

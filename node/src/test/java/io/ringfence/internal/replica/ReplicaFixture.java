@@ -6,12 +6,9 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-
 import ch.qos.logback.classic.Level;
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-
 import io.ringfence.CapturedLog;
 import io.ringfence.Counter;
 import io.ringfence.Disk;
@@ -50,7 +47,6 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.session.Sessions;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -36,7 +36,6 @@ import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
-
 import java.util.Optional;
 import java.util.OptionalLong;
 

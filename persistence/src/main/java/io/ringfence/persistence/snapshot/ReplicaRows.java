@@ -5,7 +5,6 @@ import io.ringfence.persistence.Database;
 import io.ringfence.persistence.Journal;
 import io.ringfence.persistence.Ownership;
 import io.ringfence.protocol.ReplicaId;
-
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -4,10 +4,8 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.message.Local.Propose;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.Message;
-
-import org.pcollections.TreePMap;
-
 import java.util.List;
+import org.pcollections.TreePMap;
 
 /**
  * The requests that wait for the timers that are due, for their entities to be loaded, or for the

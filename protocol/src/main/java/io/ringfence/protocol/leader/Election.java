@@ -9,7 +9,6 @@ import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Consent;
 import io.ringfence.protocol.message.Response;
 import io.soabase.recordbuilder.core.RecordBuilder;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

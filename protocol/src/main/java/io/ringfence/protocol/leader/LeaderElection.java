@@ -18,7 +18,6 @@ import io.ringfence.protocol.message.Response.ProbeAnswer;
 import io.ringfence.protocol.message.Response.Refused;
 import io.ringfence.protocol.message.Response.VoteTaken;
 import io.ringfence.protocol.replica.SafetyRules;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

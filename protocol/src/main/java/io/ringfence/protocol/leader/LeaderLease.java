@@ -11,7 +11,6 @@ import io.ringfence.protocol.message.Local.LeaseRead;
 import io.ringfence.protocol.message.Message.HoldVote;
 import io.ringfence.protocol.message.Response.VoteHeld;
 import io.ringfence.protocol.replica.SafetyRules;
-
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

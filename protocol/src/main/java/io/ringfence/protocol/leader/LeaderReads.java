@@ -10,7 +10,6 @@ import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.Local.Read;
 import io.ringfence.protocol.replica.SafetyRules;
-
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

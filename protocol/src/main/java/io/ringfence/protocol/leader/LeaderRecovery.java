@@ -22,7 +22,6 @@ import io.ringfence.protocol.message.Response.Granted;
 import io.ringfence.protocol.message.Response.LogFetched;
 import io.ringfence.protocol.message.Response.ProbeAnswer;
 import io.ringfence.protocol.replica.SafetyRules;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -15,7 +15,6 @@ import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.GroupRecovery;
 import io.ringfence.protocol.replica.SafetyRules;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

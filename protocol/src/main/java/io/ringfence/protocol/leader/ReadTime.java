@@ -1,7 +1,6 @@
 package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.Payload;
-
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

@@ -2,7 +2,6 @@ package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Round;
-
 import java.util.ArrayList;
 import java.util.List;
 

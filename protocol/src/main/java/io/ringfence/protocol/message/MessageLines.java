@@ -11,7 +11,6 @@ import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.log.LogLines;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
-
 import java.util.Locale;
 import java.util.Optional;
 

@@ -20,7 +20,6 @@ import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.LogSlice;
 import io.ringfence.protocol.log.Snapshot;
-
 import java.util.List;
 import java.util.Optional;
 

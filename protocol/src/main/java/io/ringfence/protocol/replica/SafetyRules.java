@@ -38,7 +38,6 @@ import io.ringfence.protocol.message.LogRoom;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.ringfence.protocol.simulation;
 import io.ringfence.protocol.Founding;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.message.Consent;
-
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;

@@ -24,7 +24,6 @@ import io.ringfence.protocol.replica.Event;
 import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -10,7 +10,6 @@ import io.ringfence.protocol.leader.LeaderState;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
 import io.ringfence.protocol.message.Message;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

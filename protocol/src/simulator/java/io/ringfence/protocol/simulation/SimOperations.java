@@ -11,7 +11,6 @@ import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.message.HeapLevel;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.MembershipMessage;
-
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;

@@ -16,7 +16,6 @@ import io.ringfence.protocol.replica.ReplicaDecision;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaRules;
 import io.ringfence.protocol.replica.ReplicaState;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,6 @@ package io.ringfence.protocol.simulation;
 
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.replica.SafetyRules;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

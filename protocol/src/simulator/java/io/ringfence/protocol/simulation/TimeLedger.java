@@ -17,7 +17,6 @@ import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.message.ClockReading;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

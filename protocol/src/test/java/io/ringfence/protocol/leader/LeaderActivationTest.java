@@ -8,7 +8,6 @@ import static io.ringfence.protocol.Replicas.R1;
 import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asVoter;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.EntryId;
@@ -24,13 +23,11 @@ import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 
 /** When a release becomes active: by itself, for an operator, or in a partition. */
 class LeaderActivationTest {

@@ -6,7 +6,6 @@ import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asVoter;
 import static io.ringfence.protocol.Replicas.id;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Boundary;
@@ -37,7 +36,6 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.SafetyRules;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

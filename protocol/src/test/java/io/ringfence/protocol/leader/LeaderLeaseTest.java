@@ -5,7 +5,6 @@ import static io.ringfence.protocol.Replicas.R2;
 import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Index;
@@ -14,11 +13,9 @@ import io.ringfence.protocol.Replicas;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.Message;
-
+import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-
-import java.util.List;
 
 /** A leader answers reads by itself while a quorum holds its votes for it. */
 class LeaderLeaseTest {

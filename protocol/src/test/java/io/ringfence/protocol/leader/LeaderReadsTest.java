@@ -6,7 +6,6 @@ import static io.ringfence.protocol.Replicas.R3;
 import static io.ringfence.protocol.Replicas.asReadmitted;
 import static io.ringfence.protocol.Replicas.asRecovering;
 import static io.ringfence.protocol.Replicas.asVoter;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Index;
@@ -18,11 +17,9 @@ import io.ringfence.protocol.Term;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Report;
 import io.ringfence.protocol.message.Response;
-
+import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-
-import java.util.List;
 
 /** Linearizable reads: a round of confirmation that began after the read arrived. */
 class LeaderReadsTest {

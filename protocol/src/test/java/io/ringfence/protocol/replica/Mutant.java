@@ -28,7 +28,6 @@ import io.ringfence.protocol.message.Local;
 import io.ringfence.protocol.message.LogSummary;
 import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.message.Response;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

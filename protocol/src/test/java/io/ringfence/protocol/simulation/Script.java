@@ -18,7 +18,6 @@ import io.ringfence.protocol.replica.Mutant;
 import io.ringfence.protocol.replica.ReplicaLines;
 import io.ringfence.protocol.replica.ReplicaState;
 import io.ringfence.protocol.replica.SafetyRules;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

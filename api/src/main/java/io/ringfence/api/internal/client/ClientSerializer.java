@@ -6,11 +6,9 @@ import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.serialization.SerializerWithStringManifest;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-
 import io.ringfence.api.Consistency;
 import io.ringfence.api.internal.proto.ClientProto;
 import io.ringfence.api.internal.wire.ClientWire;
@@ -26,7 +24,6 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.identity.GroupIdentity;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

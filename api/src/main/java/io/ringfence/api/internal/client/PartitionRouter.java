@@ -5,7 +5,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
-
 import io.ringfence.api.Codec;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.GroupClient;
@@ -17,7 +16,6 @@ import io.ringfence.api.internal.MachineOfKinds;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Metadata;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

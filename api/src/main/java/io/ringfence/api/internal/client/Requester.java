@@ -1,7 +1,6 @@
 package io.ringfence.api.internal.client;
 
 import akka.actor.typed.ActorSystem;
-
 import io.ringfence.api.Codec;
 import io.ringfence.api.Consistency;
 import io.ringfence.api.OpenedSession;
@@ -15,7 +14,6 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Metadata;
-
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

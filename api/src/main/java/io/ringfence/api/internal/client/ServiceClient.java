@@ -6,7 +6,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.stream.javadsl.Source;
-
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
 import io.ringfence.api.Codec;
@@ -16,7 +15,6 @@ import io.ringfence.api.GroupMessage;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.ServingState;
-
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

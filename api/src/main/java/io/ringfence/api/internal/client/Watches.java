@@ -3,7 +3,6 @@ package io.ringfence.api.internal.client;
 import akka.NotUsed;
 import akka.japi.Pair;
 import akka.stream.javadsl.Source;
-
 import io.ringfence.api.Change;
 import io.ringfence.api.Changes;
 import io.ringfence.api.Codec;
@@ -15,7 +14,6 @@ import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,12 +7,10 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-
 import io.ringfence.api.internal.values.Difference;
 import io.ringfence.api.internal.values.ReadBackFailure;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.protocol.format.Feature;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,6 @@ package io.ringfence.api.internal.codec;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
-
 import io.ringfence.api.Codec;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.SnapshotCodec;

@@ -6,7 +6,6 @@ import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Metadata;
-
 import java.util.Optional;
 
 /**

@@ -4,14 +4,12 @@ import static io.ringfence.api.internal.wire.FieldWriter.FIXED_BYTES;
 import static io.ringfence.api.internal.wire.FieldWriter.delimitedBytes;
 
 import akka.actor.typed.ActorRef;
-
 import io.ringfence.api.Consistency;
 import io.ringfence.api.Outcome;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.Metadata;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,12 +2,11 @@ package io.ringfence.api.internal.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import java.util.Map;
-import java.util.Optional;
 
 class JacksonVersionTest {
     private static Optional<String> problem(String databind, String core, String annotations) {

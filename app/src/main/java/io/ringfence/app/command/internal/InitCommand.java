@@ -1,14 +1,11 @@
 package io.ringfence.app.command.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.Table;
-
-import picocli.CommandLine.Command;
-
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine.Command;
 
 /** {@code ringfence init}. */
 @Command(

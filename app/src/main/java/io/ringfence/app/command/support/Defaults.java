@@ -1,7 +1,6 @@
 package io.ringfence.app.command.support;
 
 import io.ringfence.app.demo.DemoAddresses;
-
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;

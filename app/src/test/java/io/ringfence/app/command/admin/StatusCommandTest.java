@@ -3,15 +3,12 @@ package io.ringfence.app.command.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.ringfence.app.command.support.Json;
 import io.ringfence.app.command.support.NodeCalls;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {
     @Test

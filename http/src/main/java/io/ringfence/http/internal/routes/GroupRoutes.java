@@ -3,7 +3,6 @@ package io.ringfence.http.internal.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.Config;
-
 import io.ringfence.http.HttpSettings;
 import io.ringfence.http.NodeMetrics;
 import io.ringfence.http.OperatedGroup;
@@ -15,7 +14,6 @@ import io.ringfence.http.internal.status.StatusRoutes;
 import io.ringfence.http.internal.token.Right;
 import io.ringfence.machines.SuiteCommand;
 import io.ringfence.machines.SuiteReply;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

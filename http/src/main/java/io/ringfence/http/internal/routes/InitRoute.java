@@ -12,7 +12,6 @@ import io.ringfence.http.internal.server.Request;
 import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.internal.Initialization;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,6 @@ import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.Room;
 import io.ringfence.protocol.partition.Row;
-
 import java.util.Optional;
 import java.util.stream.IntStream;
 

@@ -13,7 +13,6 @@ import io.ringfence.internal.partition.PartitionsView;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.effects.Freeze;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

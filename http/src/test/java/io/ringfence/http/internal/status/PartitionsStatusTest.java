@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.ringfence.EffectsStatus;
 import io.ringfence.Failover;
 import io.ringfence.PartitionStatus;
@@ -19,10 +18,6 @@ import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.partition.Placement;
 import io.ringfence.protocol.partition.Row;
-
-import org.assertj.core.api.InstanceOfAssertFactories;
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +25,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Test;
 
 /** What the status of a group says about its partitions. */
 class PartitionsStatusTest {
