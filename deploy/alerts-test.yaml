@@ -542,6 +542,8 @@ tests:
     input_series:
       - {series: 'ringfence_certificate_remaining_seconds{instance="a", port="nodes"}', values: 86400x70}
       - {series: 'ringfence_certificate_remaining_seconds{instance="b", port="nodes"}', values: 8640000x70}
+    alert_rule_test:
+      - {eval_time: 55m, alertname: RingfenceCertificateExpires, exp_alerts: []}
     promql_expr_test:
       - eval_time: 65m
         expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceCertificateExpires", alertstate="firing"})

@@ -283,6 +283,7 @@ class PublicStagesTest {
         Stream<Object> all =
                 Stream.of(
                         host,
+                        Ringfence.get(host.system()),
                         host.group(TALLY),
                         host.partitioned(PARTITIONED),
                         handle,

@@ -16,8 +16,10 @@ class JacksonIT {
             "<dependency><groupId>com.typesafe.akka</groupId>"
                     + "<artifactId>akka-serialization-jackson_2.13</artifactId></dependency>";
     private static final String OLD_JACKSON =
-            "<dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId>"
-                + "<version>2.13.5</version><type>pom</type><scope>import</scope></dependency>";
+            """
+            <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId>
+            <version>2.13.5</version><type>pom</type><scope>import</scope></dependency>
+            """;
     private static final String MANAGED = "<dependencyManagement>\n        <dependencies>";
     private static final String FIRST = "\n    <dependencies>";
     private static final String LAST = "\n    </dependencies>";
