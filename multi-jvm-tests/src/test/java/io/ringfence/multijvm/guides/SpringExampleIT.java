@@ -8,6 +8,7 @@ import io.ringfence.http.Chromium;
 import io.ringfence.multijvm.guides.SpringNode.Response;
 import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.BuildsAhead;
+import io.ringfence.multijvm.harness.NodeProcess;
 import io.ringfence.multijvm.harness.Ports;
 import io.ringfence.multijvm.harness.ProcessSet;
 import io.ringfence.multijvm.harness.Report;
@@ -303,5 +304,34 @@ class SpringExampleIT {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .doesNotContain("PG_VERSION", "ringfence-data", "jobs-database");
         }
+    }
+
+    /** The node listens on all addresses, although all traffic stays on loopback. */
+    @Test
+    @Order(5)
+    void onANetworkTheStarterTakesTheSecretsAndWaitsForInit() throws IOException {
+        NODES.values().forEach(SpringNode::close);
+        Path directory = Files.createDirectory(PROJECT.resolve("network"));
+        Path secrets = directory.resolve("secrets");
+        ringfence("secrets", secrets.toString(), "--hosts=jobs");
+        String command =
+                "java -jar ../target/jobs-1.jar --akka.remote.artery.bind.hostname=0.0.0.0"
+                        + " --ringfence.node.http-host=0.0.0.0 --ringfence.secrets-dir=secrets/node"
+                        + receiver.options();
+
+        try (SpringNode node = new SpringNode(directory, command, "network", Ports.free())) {
+            node.awaitOutput("has no data of the group jobs");
+            node.awaitReadiness(503);
+            String url = "--url=" + node.page().replace("http:", "https:");
+            ringfence("init", url, "--secrets-dir=" + secrets.resolve("node"));
+
+            node.done("PUT /jobs/first");
+            node.awaitOutput("tls-tcp");
+        }
+    }
+
+    private static void ringfence(String... line) {
+        NodeProcess command = NodeProcess.start(List.of(line), PROJECT.resolve("logs"), line[0]);
+        assertThat(command.exitCode(TestCluster.FORMING)).as(() -> command.lastLines(30)).isZero();
     }
 }
