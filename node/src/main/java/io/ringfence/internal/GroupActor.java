@@ -67,6 +67,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** The parent of one group's actors on one node. */
@@ -95,8 +96,12 @@ public final class GroupActor extends AbstractBehavior<GroupActorMessage> {
             Function<Ownership, Storage> storage,
             SoleOwnership sole,
             Node node) {
-        return Behaviors.setup(
-                context -> new GroupActor(context, shared, machine, storage, sole, node));
+        // Akka's caches of actor references keep the first behavior of a stopped top-level actor.
+        // That behavior must not keep the log and the state of a partition that has moved away.
+        AtomicReference<Function<ActorContext<GroupActorMessage>, GroupActor>> once =
+                new AtomicReference<>(
+                        context -> new GroupActor(context, shared, machine, storage, sole, node));
+        return Behaviors.setup(context -> once.getAndSet(null).apply(context));
     }
 
     private GroupActor(
