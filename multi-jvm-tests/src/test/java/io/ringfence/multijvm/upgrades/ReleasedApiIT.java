@@ -46,6 +46,10 @@ class ReleasedApiIT {
                     "io.ringfence.internal.runtime.HostPort",
                     "io.ringfence.persistence.snapshot.ChunkConnections$Work");
 
+    /** The release marks these as {@code @hidden}, which their class files do not show. */
+    private static final Set<String> HIDDEN =
+            Set.of("io.ringfence.http.Token.doubtfulLine()", "io.ringfence.http.Token.readAgain()");
+
     @BuildsAhead.Build
     static ReleasedBuild released() throws IOException {
         return ReleasedBuild.get();
@@ -106,9 +110,17 @@ class ReleasedApiIT {
         // This also removes the members that are neither public nor protected.
         new OutputFilter(report).filter(broken);
         broken.forEach(type -> type.getMethods().removeIf(ReleasedApiIT::onlyNamesABound));
+        broken.forEach(type -> type.getMethods().removeIf(ReleasedApiIT::wasHidden));
         broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
         if (broken.isEmpty()) return "";
         return new StdoutOutputGenerator(report, broken).generate();
+    }
+
+    private static boolean wasHidden(JApiMethod method) {
+        return method.getOldMethod()
+                .map(CtMethod::getLongName)
+                .filter(HIDDEN::contains)
+                .isPresent();
     }
 
     /** In Java, {@code ? extends Object} equals {@code ?} (JLS 4.5.1), but not for japicmp. */
