@@ -64,6 +64,8 @@ class StartupIT {
         Files.writeString(hosts, "127.0.0.1 localhost\n");
         List<String> jvm = new ArrayList<>(SharedClasses.options());
         jvm.add("-Djdk.net.hosts.file=" + hosts.toAbsolutePath());
+        // A name that does not resolve yet may lead to any network.
+        jvm.add("-Dringfence.trusted-network=on");
         String port = Integer.toString(Ports.free());
         NodeProcess process;
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
