@@ -186,14 +186,15 @@ class ReleaseIT {
     }
 
     @Test
-    void theBomListsOnlyRingfenceAkkaAndScala() throws IOException {
+    void theBomListsOnlyRingfenceAkkaScalaAndJackson() throws IOException {
         String bom = Files.readString(file("bom", ".pom"));
         assertThat(bom).doesNotContain("<parent>");
         assertThat(JARS).allMatch(module -> bom.contains(">ringfence-" + module + "<"));
+        String groups = "io.ringfence|org.scala-lang|.*[.]akka.*|com.fasterxml.jackson";
         assertThat(Pattern.compile("<dependency>\\s*<groupId>(.*?)<").matcher(bom).results())
                 .extracting(group -> group.group(1))
-                .contains("com.typesafe.akka")
-                .allMatch(group -> group.matches("io.ringfence|org.scala-lang|.*[.]akka.*"));
+                .contains("com.typesafe.akka", "com.fasterxml.jackson")
+                .allMatch(group -> group.matches(groups));
     }
 
     @Test
