@@ -4,6 +4,7 @@ import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import io.ringfence.api.internal.tls.ArteryTls;
 import io.ringfence.api.internal.tls.GuardedEngine;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -22,8 +23,6 @@ import scala.reflect.ClassTag;
  * {@code ringfence.secrets-dir}. Pass {@link #setup} to other actor systems that you create.
  */
 public final class GuardedTls implements SSLEngineProvider {
-    private static final String PROVIDER = "akka.remote.artery.ssl.ssl-engine-provider";
-
     private final SSLEngineProvider provider;
 
     /** Wraps a provider for your own {@code SSLEngineProviderSetup}. */
@@ -40,7 +39,7 @@ public final class GuardedTls implements SSLEngineProvider {
     }
 
     private static SSLEngineProvider configured(ExtendedActorSystem system) {
-        String name = system.settings().config().getString(PROVIDER);
+        String name = system.settings().config().getString(ArteryTls.PROVIDER);
         List<Tuple2<Class<?>, Object>> arguments = List.of(new Tuple2<>(ActorSystem.class, system));
         return system.dynamicAccess()
                 .<SSLEngineProvider>createInstanceFor(
@@ -50,7 +49,7 @@ public final class GuardedTls implements SSLEngineProvider {
                 .fold(
                         e -> {
                             throw new IllegalArgumentException(
-                                    PROVIDER + " = " + name + " cannot be created", e);
+                                    ArteryTls.PROVIDER + " = " + name + " cannot be created", e);
                         },
                         created -> created);
     }

@@ -1,5 +1,8 @@
 package io.ringfence.internal.config;
 
+import static io.ringfence.internal.config.NodeAddress.BIND;
+import static io.ringfence.internal.config.NodeAddress.HOST;
+
 import akka.actor.AddressFromURIString;
 import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import com.typesafe.config.Config;
@@ -18,14 +21,12 @@ public final class ClusterPort {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPort.class);
 
-    private static final String HOST = "akka.remote.artery.canonical.hostname";
-    private static final String BIND = "akka.remote.artery.bind.hostname";
     private static final String MUTUAL =
             "akka.remote.artery.ssl.config-ssl-engine.require-mutual-authentication";
 
     private ClusterPort() {}
 
-    /** The end of a refusal to listen: the two ways on. */
+    /** What an operator can do when a node refuses to listen. */
     public static String remedy() {
         return "Run 'ringfence secrets', and set ringfence.secrets-dir (--secrets-dir) to the"
                 + " directory that it writes for nodes. Or, if only trusted processes can reach the"

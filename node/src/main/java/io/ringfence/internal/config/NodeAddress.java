@@ -7,8 +7,8 @@ import java.util.Arrays;
 
 /** Tells whether other machines can reach a node. Lookups block. */
 public final class NodeAddress {
-    private static final String HOST = "akka.remote.artery.canonical.hostname";
-    private static final String BIND = "akka.remote.artery.bind.hostname";
+    static final String HOST = "akka.remote.artery.canonical.hostname";
+    static final String BIND = "akka.remote.artery.bind.hostname";
 
     private NodeAddress() {}
 

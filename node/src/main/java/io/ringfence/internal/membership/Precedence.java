@@ -49,7 +49,7 @@ final class Precedence {
     private Precedence() {}
 
     /**
-     * Decides for one replica. The other node comes to the matching decision.
+     * Returns whether {@code own} proceeds, waits or stops. The other node applies the same rule.
      *
      * @param all the replicas of that name in the cluster, including {@code own}
      * @param rival a stranger to {@code own}

@@ -17,7 +17,7 @@ public record Consent(boolean requested, Optional<String> objection) {
     /** Overrules the objections of all nodes. */
     public static final Consent REQUESTED = new Consent(true, Optional.empty());
 
-    /** The two ways on after an objection. */
+    /** What an operator can do when a node objects. */
     public static final String REMEDY =
             "If the group has existed, stop the nodes, and mount or restore its data, or start it"
                     + " with its earlier name. If it is meant to be new and empty, start all"
