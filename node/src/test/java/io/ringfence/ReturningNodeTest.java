@@ -89,6 +89,27 @@ class ReturningNodeTest {
         awaitRejected(service, counter, "belongs to an earlier group named counter");
     }
 
+    @Test
+    void aWriteThatWaitsOnANodeOfTheEarlierGroupGoesToTheLaterOne() {
+        String[] voters = {"r1", "r2"};
+        Disk disk = Disk.empty();
+        List<TestNode> old = List.of(start("r1", Disk.empty(), voters), start("r2", disk, voters));
+        old.forEach(node -> node.join(old.get(0)));
+        assertThat(old.get(1).done("1")).isEqualTo(1);
+        TestMember.closeAll(old);
+
+        TestMember service = startService();
+        TestNode withoutQuorum = start("r2", disk, voters).join(service);
+        GroupClient<String, Long> counter = counterOf(service);
+        var deposit = counter.submit("100", TestMember.TIMEOUT);
+        // The query follows the write, so the node has received both.
+        done(counter.query("get", Consistency.LOCAL, TestMember.TIMEOUT));
+        start("r1", recovered(ofEarlierGroup), "r1").join(service);
+
+        assertThat(done(deposit)).isEqualTo(101);
+        assertThat(whyStopped(withoutQuorum)).contains("an earlier group");
+    }
+
     @ParameterizedTest(name = "a copy that {0}")
     @ValueSource(strings = {"was just restored", "has served elsewhere", "starts empty"})
     void aNewcomerStopsWithoutServingAndTheGroupGoesOn(String copyThat) {

@@ -221,9 +221,13 @@ public final class ReplicaIdentity {
         return !other.hasGlobalScope() || (now.permits() && !now.hasStrangerAt(other));
     }
 
-    /** What this node says of itself to services; empty while it must not serve them. */
-    public Optional<List<ClientWire.Claim>> claims(String group) {
+    /**
+     * What this node says of itself to services; empty while it must not serve them. A replica that
+     * has not joined the group that serves leaves the services to that group's nodes.
+     */
+    public synchronized Optional<List<ClientWire.Claim>> claims(String group) {
         if (!verdict.permits()) return Optional.empty();
+        if (!own.orElseThrow().isFinal() && verdict.serving().isFinal()) return Optional.empty();
         ClientWire.Claim claim = new ClientWire.Claim(group, own.orElseThrow());
         Optional<ClientWire.Claim> ofTable =
                 table().map(t -> new ClientWire.Claim(t.group(), t.identity().own().orElseThrow()));
@@ -236,8 +240,13 @@ public final class ReplicaIdentity {
 
     public void verdict(Verdict now) {
         synchronized (this) {
-            if (now.equals(verdict)) return;
-            verdict = now;
+            // The replica may have bootstrapped a second group since the comparison began.
+            boolean outdated =
+                    own.filter(ours -> ours.isFinal() && ours.isStrangerTo(now.serving()))
+                            .isPresent();
+            Verdict next = outdated ? now.waiting() : now;
+            if (next.equals(verdict)) return;
+            verdict = next;
         }
         onVerdict.run();
     }

@@ -52,6 +52,8 @@ record Namesakes(
 
     /** A partition also avoids the nodes of another placement table. */
     Verdict verdict(String group, boolean compared, Set<UniqueAddress> starting) {
+        // First, so that a concurrent bootstrap shows either as a conflict or by this identity.
+        GroupIdentity serving = serving(group);
         Optional<String> table = own.get(group).table().map(ReplicaIdentity.Table::group);
         List<Conflict> conflicts =
                 Stream.concat(table.stream(), Stream.of(group)).flatMap(this::conflicts).toList();
@@ -71,14 +73,7 @@ record Namesakes(
             }
         }
         return new Verdict(
-                compared,
-                strangers,
-                present,
-                starting,
-                waits,
-                whyStopped,
-                serving(group),
-                named(group));
+                compared, strangers, present, starting, waits, whyStopped, serving, named(group));
     }
 
     private Decision decision(Conflict c) {

@@ -480,6 +480,8 @@ public final class RouterActor extends AbstractBehavior<RouterMessage> {
 
     private Behavior<RouterMessage> onWake() {
         pendingRequests.expire(shared.clock().nowMillis());
+        // A replica that has given way sends nothing more, so services have to try another node.
+        shared.identity().verdict().whyStopped().ifPresent(pendingRequests::giveUpUnsent);
         if (pendingRequests.size() == 0) timers.cancel(new Wake());
         return dispatch();
     }

@@ -414,6 +414,15 @@ public final class PendingRequests<T> {
 
     /** Completes all requests, because no receiver will ever take them. */
     public void giveUp(String reason) {
+        giveUpUnsent(reason);
+        for (PendingRequest<T> pending : List.copyOf(inFlight.values())) {
+            complete(pending, withoutResponse(pending, reason));
+        }
+        inFlight.clear();
+    }
+
+    /** Completes the requests that are not in flight. The others may still get a response. */
+    public void giveUpUnsent(String reason) {
         moveFreshToWaiting();
         for (TreeMap<Long, PendingRequest<T>> unsent : List.of(waiting, paused)) {
             for (PendingRequest<T> pending : List.copyOf(unsent.values())) {
@@ -421,10 +430,6 @@ public final class PendingRequests<T> {
             }
             unsent.clear();
         }
-        for (PendingRequest<T> pending : List.copyOf(inFlight.values())) {
-            complete(pending, withoutResponse(pending, reason));
-        }
-        inFlight.clear();
     }
 
     private static Outcome<Payload> notServing(String reason) {
