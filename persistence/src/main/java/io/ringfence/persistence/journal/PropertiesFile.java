@@ -30,7 +30,10 @@ public record PropertiesFile(Path path) {
         }
     }
 
-    /** An unchanged file is not written again, so a node starts on a full disk too. */
+    /**
+     * Writes the file, and reads it back. An unchanged file is not written again, so a node starts
+     * on a full disk too.
+     */
     public void write(Map<?, ?> values) {
         Properties all = new Properties();
         all.putAll(values);
@@ -42,6 +45,9 @@ public record PropertiesFile(Path path) {
             FileOwner.inherit(path);
         } catch (IOException e) {
             throw new StartupException(path + " cannot be written: " + e, e);
+        }
+        if (!read().equals(Optional.of(all))) {
+            throw new StartupException(path + " does not contain what was written: check its disk");
         }
     }
 
