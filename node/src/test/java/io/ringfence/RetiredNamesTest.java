@@ -9,6 +9,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.internal.context.GroupTypes;
 import io.ringfence.internal.context.TypeProblems;
 import io.ringfence.protocol.TypeShape;
@@ -26,7 +27,7 @@ class RetiredNamesTest {
 
     record Money(@JsonValue long cents) {}
 
-    /** Publishes to an outbox that has no handler. */
+    /** Publishes positive numbers to an outbox that has no handler. */
     static final class Noting implements EventSourced<Long, Long, Noted, Long> {
         @Override
         public Long empty() {
@@ -35,7 +36,9 @@ class RetiredNamesTest {
 
         @Override
         public Decision<Noted, Long> decide(Long state, Context context, Long command) {
-            return Decision.publish("notes").persist(new Noted(command, "text"), command);
+            Noted event = new Noted(command, "text");
+            if (command < 0) return Decision.persist(event, command);
+            return Decision.publish("notes").persist(event, command);
         }
 
         @Override
@@ -82,8 +85,28 @@ class RetiredNamesTest {
 
         try (var node = start(disk, new Counting())) {
             assertThat(node.system().getWhenTerminated()).succeedsWithin(TestMember.TIMEOUT);
-            assertThat(CoordinatedShutdown.get(node.system()).getShutdownReason().toString())
-                    .contains("retired()", "1 of the events that wait in the outbox notes");
+            String why = CoordinatedShutdown.get(node.system()).getShutdownReason().toString();
+            assertThat(why).contains("retired()", "1 of the events that wait in the outbox notes");
+            assertThat(ExceptionText.withoutMessages(why))
+                    .contains("in the outbox notes of counter. Go back");
+        }
+    }
+
+    @Test
+    void theRefusalOfAnEntryCanBeShownWithoutTheMessageOfTheCodec() {
+        Disk disk = Disk.empty();
+        try (var node = start(disk, new Noting())) {
+            node.join(node).write(-1L);
+            // This write stores that the first one is committed.
+            node.write(-2L);
+        }
+
+        try (var node = start(disk, new Counting())) {
+            node.awaitEnd();
+            String why = CoordinatedShutdown.get(node.system()).getShutdownReason().toString();
+            assertThat(why).contains("is in the log, and it cannot be decoded (");
+            assertThat(ExceptionText.withoutMessages(why))
+                    .contains("it cannot be decoded. If a name in retired()");
         }
     }
 
@@ -94,6 +117,9 @@ class RetiredNamesTest {
                         .program(false)
                         .shape();
         assertThat(waits(List.of(earlier))).get().asString().contains("retired()", "malformed");
+        assertThat(ExceptionText.withoutMessages(waits(List.of(earlier)).orElseThrow()))
+                .contains("retired()")
+                .doesNotContain("malformed");
         assertThat(waits(List.of())).isEmpty();
     }
 

@@ -2,6 +2,8 @@ package io.ringfence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.CoordinatedShutdown;
+import io.ringfence.internal.context.ExceptionText;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.MemoryChunks;
 import io.ringfence.protocol.replica.Event;
@@ -84,6 +86,10 @@ class UnreadableStateTest {
         for (TestNode node : nodes) {
             node.awaitEnd();
             assertThat(Ringfence.afterwards(node.system())).isEqualTo(Ringfence.Afterwards.FAIL);
+            String why = CoordinatedShutdown.get(node.system()).getShutdownReason().toString();
+            assertThat(ExceptionText.withoutMessages(why))
+                    .as("for a client without a token")
+                    .containsPattern("cannot be decoded: [\\w.]+; nothing was changed");
         }
         assertThat(written).isEmpty();
         assertThat(snapshots()).isEqualTo(before);

@@ -2,7 +2,10 @@ package io.ringfence.internal.context;
 
 import io.ringfence.api.internal.FailureText;
 import io.ringfence.protocol.format.Feature;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Describes an exception, such as one that a state machine threw, in one line. */
 public final class ExceptionText {
@@ -19,20 +22,26 @@ public final class ExceptionText {
                     NegativeArraySizeException.class,
                     NullPointerException.class);
 
+    /** The sentences that quote an exception. The groups are the text before and after it. */
+    private static final List<Pattern> QUOTES =
+            Stream.of(
+                            "( threw [\\w.$]+): .*( for an event that|, which may not happen)",
+                            "( cannot be decoded) \\(.*\\)(\\. Either |\\. If a name in retired)",
+                            "( cannot be decoded: [\\w.$]+): .*(; nothing was changed)",
+                            "( that wait in the outbox [^(]*) \\(.*\\)(\\. Go back to )",
+                            "( that other nodes still use): .*($)",
+                            "(the snapshot at [^(]*\\([\\w.$]+): .*"
+                                    + "(\\)\\. The log is|\\)\\. This replica keeps)")
+                    .map(regex -> Pattern.compile(regex, Pattern.DOTALL))
+                    .toList();
+
     private ExceptionText() {}
 
-    /**
-     * A text that may say why a replica has halted or a snapshot failed, without what was thrown.
-     */
+    /** A text of the status, without the messages of what the application's code has thrown. */
     public static String withoutMessages(String text) {
-        return text.replaceAll(
-                        "(?s)( threw [\\w.$]+): .*( for an event that|, which may not happen)",
-                        "$1$2")
-                .replaceAll("(?s)( cannot be decoded) \\(.*\\)(\\. Either )", "$1$2")
-                .replaceAll(
-                        "(the snapshot at [^(]*\\([\\w.$]+): .*(\\)\\. (The log is|This replica"
-                                + " keeps))",
-                        "$1$2");
+        String rest = text;
+        for (Pattern quote : QUOTES) rest = quote.matcher(rest).replaceAll("$1$2");
+        return rest;
     }
 
     /** A human-readable message. */
