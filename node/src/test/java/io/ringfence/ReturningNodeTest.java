@@ -142,6 +142,8 @@ class ReturningNodeTest {
 
     @Test
     void aNewcomerStopsNoNodeOfAGroupThatIsRestarting() {
+        // Replicated time may lag, but it is never earlier than the start of the group's nodes.
+        Disk backup = recovered(ofEarlierGroup);
         String[] voters = {"r1", "r2", "r3"};
         List<Disk> disks = List.of(Disk.empty(), Disk.empty(), Disk.empty());
         List<TestNode> production = new ArrayList<>();
@@ -149,8 +151,6 @@ class ReturningNodeTest {
         TestNode r1 = production.get(0);
         production.forEach(node -> node.join(r1));
         assertThat(r1.done("100")).isEqualTo(100);
-        Disk backup = recovered(ofEarlierGroup);
-        assertThat(r1.done("100")).isEqualTo(200);
         production.forEach(TestNode::awaitCaughtUp);
         production.get(1).leave();
         production.get(2).leave();
@@ -162,8 +162,8 @@ class ReturningNodeTest {
         TestNode r2 = start("r2", disks.get(1), voters);
         awaitRead(r2.join(r2));
         TestNode duringFullRestart = start("r1", backup.copy(), "r1").join(r2);
-        awaitNamed(duringFullRestart, "still has data of the group counter");
-        assertThat(start("r3", disks.get(2), voters).join(r2).done("100")).isEqualTo(300);
+        awaitNamed(duringFullRestart, "which waits for it");
+        assertThat(start("r3", disks.get(2), voters).join(r2).done("100")).isEqualTo(200);
         assertThat(whyStopped(duringFullRestart)).contains("serves in this cluster");
     }
 
