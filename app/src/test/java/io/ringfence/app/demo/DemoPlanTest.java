@@ -7,9 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated("a process that another test starts holds this JVM's sockets open for a moment")
 class DemoPlanTest {
     private static final int NODES = 9;
 
@@ -18,7 +16,8 @@ class DemoPlanTest {
 
     @Test
     void noPortServesBothHttpAndTheCluster(@TempDir Path directory) {
-        int amongThoseDrawn = DemoPlan.freeAddresses(1).get(0).port();
+        // Not the drawn port itself, which a process that starts now may hold open for a moment.
+        int amongThoseDrawn = DemoPlan.freeAddresses(1).get(0).port() + 1;
         DemoSettings settings = new DemoSettings(NODES, directory, amongThoseDrawn, List.of());
         for (int plan = 0; plan < PLANS; plan++) {
             List<DemoNode> nodes = DemoPlan.nodes(settings);
