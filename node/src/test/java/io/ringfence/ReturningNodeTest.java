@@ -162,6 +162,7 @@ class ReturningNodeTest {
         TestNode r2 = start("r2", disks.get(1), voters);
         awaitRead(r2.join(r2));
         TestNode duringFullRestart = start("r1", backup.copy(), "r1").join(r2);
+        awaitNamed(duringFullRestart, "still has data of the group counter");
         awaitNamed(duringFullRestart, "which waits for it");
         assertThat(start("r3", disks.get(2), voters).join(r2).done("100")).isEqualTo(200);
         assertThat(whyStopped(duringFullRestart)).contains("serves in this cluster");
