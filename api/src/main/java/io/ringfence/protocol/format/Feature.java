@@ -37,7 +37,10 @@ public enum Feature {
     PURGES(5),
 
     /** Entities and their timers are in levels of segments, which snapshots share (ADR 0084). */
-    SEGMENTS(5);
+    SEGMENTS(5),
+
+    /** A message names the pair of keys between which it keeps its order (ADR 0069). */
+    MESSAGE_PAIRS(6);
 
     /** The newest data format that this build knows. */
     public static final int HIGHEST_FORMAT = values()[values().length - 1].format;

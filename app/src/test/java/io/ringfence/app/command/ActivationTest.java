@@ -139,8 +139,8 @@ class ActivationTest {
         upgrade("r1");
         http = OperatorHttp.start(hosts.get("r1"), "127.0.0.1", 0);
         awaitStatus(
-                "active release: version 1, shape \\w{8}, data format 5, on r2, r3",
-                "other release: version 2, shape \\w{8}, data format 5, on r1",
+                "active release: version 1, shape \\w{8}, data format 6, on r2, r3",
+                "other release: version 2, shape \\w{8}, data format 6, on r1",
                 "are waiting for r2, r3, and then for ringfence activate");
         awaitRefusal("nothing was activated");
 
@@ -184,7 +184,7 @@ class ActivationTest {
     private void activatesAndCanBeRepeated() throws IOException, InterruptedException {
         await(() -> assertThat(run("activate")).as(terminal::err).isZero());
         assertThat(terminal.out().strip())
-                .matches("active: version 2, shape \\w{8}, data format 5");
+                .matches("active: version 2, shape \\w{8}, data format 6");
         String shape = terminal.out().replaceFirst("(?s).*shape (\\w{8}).*", "$1");
         HostedPartitions<Count, Integer> client = hosts.get("r2").partitioned(SECOND);
         await(() -> assertThat(count(client).orElseGet(any -> 0)).isEqualTo(2));
@@ -202,7 +202,7 @@ class ActivationTest {
         await(
                 () -> {
                     assertThat(run("inspect", "entries")).as(terminal::err).isZero();
-                    assertThat(terminal.out()).contains("version:2:format:5:shape:" + shape);
+                    assertThat(terminal.out()).contains("version:2:format:6:shape:" + shape);
                 });
     }
 

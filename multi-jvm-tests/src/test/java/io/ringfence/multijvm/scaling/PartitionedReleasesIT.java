@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
  */
 class PartitionedReleasesIT {
     private static final int PARTITIONS = 4;
-    private static final int FORMAT = 5;
+    private static final int FORMAT = 6;
 
     private static final String PARKED = "messages.parked";
 

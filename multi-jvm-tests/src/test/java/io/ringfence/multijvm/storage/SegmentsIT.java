@@ -131,7 +131,7 @@ class SegmentsIT {
         counters.backUpAndRestore(earlier, "released");
 
         cluster.nodes().forEach(node -> counters.start(node, today));
-        counters.awaitFormat(5);
+        counters.awaitFormat(6);
         counters.setTimers();
         counters.startLoad(FEW);
         counters.awaitRequests();
@@ -169,7 +169,7 @@ class SegmentsIT {
         counters.awaitFormat(4);
         ending.accept(r3);
         restart(r3, today);
-        counters.awaitFormat(5);
+        counters.awaitFormat(6);
         counters.setTimers();
         assertThat(Login.to(r2).column("SELECT event_ser_manifest FROM event_journal"))
                 .as("the journal has compressed rows")
@@ -177,7 +177,7 @@ class SegmentsIT {
         counters.snapshotEqualSegments();
         counters.setTimers();
         counters.awaitRequests();
-        Report.line("data format 5 is active, with %d segments", counters.segments(r2).size());
+        Report.line("data format 6 is active, with %d segments", counters.segments(r2).size());
     }
 
     /** The lock holds the head back, so the kill leaves segments that no snapshot lists. */
