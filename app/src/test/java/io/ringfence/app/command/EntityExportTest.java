@@ -346,21 +346,39 @@ class EntityExportTest {
     }
 
     @Test
+    void anArrayIsImportedWithEveryDigit() throws IOException {
+        String first =
+                "{\"key\":\"a/1\",\n \"state\":{\"customer\":\"é\",\"number\":9007199254740993}}";
+
+        assertThat(
+                        failure(
+                                2,
+                                "import",
+                                "invoice",
+                                file("[" + first + "," + line("a/2", "x") + ",{}]")))
+                .contains(
+                        "element 3 (line 2) cannot be imported",
+                        "Up to element 2 (line 2) it has imported 2");
+        assertThat(done(invoices.state("a/1", TIMEOUT)))
+                .isEqualTo(new Invoice.State("é", null, 9007199254740993L));
+    }
+
+    @Test
     void aBadLineIsNamedAndEndsTheImport() throws IOException {
         Map<String, String> problems =
                 Map.of(
-                        "[" + line("b/2", "x") + "]",
-                        "jq -c '.[]'",
+                        "7",
+                        "is not an object",
                         "{",
-                        "ends within its object",
+                        ", in line 4",
                         "{\"key\":\"b/2\"}",
                         "has no state",
                         "{\"key\":\"b/2\",\"value\":1}",
                         "the field \"value\"",
                         line("", "x"),
                         "1 to 512 characters",
-                        line("b/2", "x") + line("b/3", "x"),
-                        "more than one object",
+                        "{\"key\":\"b/2\",\"state\":{\"number\":NaN}}",
+                        "Non-standard token 'NaN'\n",
                         "{\"key\":\"b/2\",\"state\":{\"customer\":\"x\",\"custmer\":1}}",
                         "custmer",
                         "{\"key\":\"b/2\",\"state\":{\"customer\":\"x\",\"number\":1.5}}",
@@ -384,8 +402,8 @@ class EntityExportTest {
                 .contains("line 1", "not UTF-8");
         assertThat(failure(1, "import", "invoice", file(line("b/2", "x".repeat(300_000)))))
                 .contains("line 1", "at most");
-        assertThat(failure(2, "import", "invoice", file("", "x".repeat(2 << 20))))
-                .contains("line 2 has more than");
+        assertThat(failure(2, "import", "invoice", file("", line("b/2", "x".repeat(2 << 20)))))
+                .contains("line 2", "has more than 1,048,576 bytes");
         assertThat(done(invoices.scan("b/", "", 9, TIMEOUT))).containsOnlyKeys("b/1");
     }
 

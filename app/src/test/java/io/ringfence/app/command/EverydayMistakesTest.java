@@ -65,10 +65,11 @@ class EverydayMistakesTest extends ServedCommands {
     }
 
     @Test
-    void importSaysHowToConvertAnArray() throws IOException {
-        assertThat(run("import", file("[\n{\"key\":\"a\",\"value\":\"b\"}\n]")))
-                .isEqualTo(Exit.USAGE);
-        assertThat(terminal.err()).contains("one object on each line", "jq -c");
+    void importReadsAnArray() throws IOException {
+        assertThat(run("import", file("[\n{\"key\":\"listed\",\n\"value\":\"b\"}\n]")))
+                .isEqualTo(Exit.OK);
+        assertThat(run("get", "listed")).isEqualTo(Exit.OK);
+        assertThat(terminal.out()).startsWith("b");
     }
 
     @Test

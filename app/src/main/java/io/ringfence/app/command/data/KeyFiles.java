@@ -1,11 +1,11 @@
 package io.ringfence.app.command.data;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ringfence.app.command.internal.EntityCalls;
 import io.ringfence.app.command.internal.EntityExport;
 import io.ringfence.app.command.internal.EntityImport;
+import io.ringfence.app.command.internal.JsonFile;
 import io.ringfence.app.command.support.ClientCommand;
 import io.ringfence.app.command.support.CommandFailure;
 import io.ringfence.app.command.support.Exit;
@@ -14,9 +14,7 @@ import io.ringfence.app.command.support.Json;
 import io.ringfence.http.StrictJson;
 import io.ringfence.http.Utf8;
 import io.ringfence.internal.client.HttpResponse;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,12 +148,12 @@ public final class KeyFiles {
         private int importKeys() {
             KeyWriter writer = new KeyWriter(client());
             keys = writer;
-            BufferedReader lines = lines();
+            JsonFile lines = new JsonFile(file);
             try (lines;
                     writer) {
                 store(lines);
-            } catch (IOException e) {
-                throw failure(Input.unreadable(file, e));
+            } catch (JsonFile.Malformed e) {
+                throw failure(invalidLine(e.place(), e.getMessage()));
             } catch (CommandFailure e) {
                 throw failure(e);
             }
@@ -172,32 +170,9 @@ public final class KeyFiles {
             return "%,d %s".formatted(keys.written(), keys.written() == 1 ? "key" : "keys");
         }
 
-        /**
-         * Reads one character per byte, so that {@link #text} can name a line that is not UTF-8.
-         */
-        private BufferedReader lines() {
-            try {
-                return new BufferedReader(
-                        new InputStreamReader(Input.text(file), StandardCharsets.ISO_8859_1));
-            } catch (IOException e) {
-                throw Input.unreadable(file, e);
-            }
-        }
-
-        private static String text(String line, long number) {
-            try {
-                return Utf8.text(line.getBytes(StandardCharsets.ISO_8859_1), number);
-            } catch (IllegalArgumentException e) {
-                throw new CommandFailure(Exit.USAGE, e.getMessage());
-            }
-        }
-
-        private void store(BufferedReader lines) throws IOException {
-            long number = 0;
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                number++;
-                if (line.isBlank()) continue;
-                add(text(line, number), number);
+        private void store(JsonFile lines) throws JsonFile.Malformed {
+            for (var line = lines.nextItem(); line != null; line = lines.nextItem()) {
+                add(new String(line.json(), StandardCharsets.UTF_8), line.place());
                 if (System.nanoTime() - lastProgressNanos < PROGRESS_NANOS) continue;
                 lastProgressNanos = System.nanoTime();
                 console.err().println(written() + " so far");
@@ -205,17 +180,11 @@ public final class KeyFiles {
             keys.flush();
         }
 
-        private void add(String line, long number) {
-            if (line.stripLeading().startsWith("[")) {
-                throw invalidLine(
-                        number,
-                        "import takes one object on each line, not an array; jq -c '.[]' converts"
-                                + " one");
-            }
+        private void add(String line, String place) {
             try {
                 JsonNode json = StrictJson.read(line);
                 if (json.has("state") && !json.has(VALUE) && !json.has(BASE64)) {
-                    throw invalidLine(number, "it is an entity: use import KIND [FILE]");
+                    throw invalidLine(place, "it is an entity: use import KIND [FILE]");
                 }
                 boolean text = json.path(VALUE).isTextual();
                 if (json.path("key").isTextual() && text != json.has(BASE64)) {
@@ -226,16 +195,14 @@ public final class KeyFiles {
                     keys.put(json.path("key").textValue(), value);
                     return;
                 }
-            } catch (JsonProcessingException e) {
-                throw invalidLine(number, e.getOriginalMessage());
             } catch (IOException | IllegalArgumentException e) {
-                throw invalidLine(number, e.getMessage());
+                throw invalidLine(place, e.getMessage());
             }
-            throw invalidLine(number, "it is not like {\"key\":\"a\",\"value\":\"text\"}");
+            throw invalidLine(place, "it is not like {\"key\":\"a\",\"value\":\"text\"}");
         }
 
-        private static CommandFailure invalidLine(long number, String reason) {
-            return new CommandFailure(Exit.USAGE, "line " + number + " cannot be read: " + reason);
+        private static CommandFailure invalidLine(String place, String reason) {
+            return new CommandFailure(Exit.USAGE, place + " cannot be read: " + reason);
         }
     }
 }

@@ -10,7 +10,6 @@ import io.ringfence.app.command.support.NodeCalls;
 import io.ringfence.app.command.support.Table;
 import io.ringfence.internal.client.HttpRequest;
 import io.ringfence.internal.client.HttpResponse;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -86,20 +85,14 @@ public final class EntityCommands {
         }
 
         private byte[] read() {
-            ByteArrayOutputStream json = new ByteArrayOutputStream();
-            try (TextLines lines = new TextLines(file == null ? Input.STANDARD : file)) {
-                for (byte[] line = lines.next(); line != null; line = lines.next()) {
-                    json.writeBytes(line);
-                    json.write('\n');
-                    if (json.size() > TextLines.LINE_BYTES_MAX) {
-                        throw new CommandFailure(
-                                Exit.USAGE,
-                                "a state may have at most %,d bytes"
-                                        .formatted(TextLines.LINE_BYTES_MAX));
-                    }
-                }
+            try (JsonFile json = new JsonFile(file == null ? Input.STANDARD : file)) {
+                JsonFile.Value value = json.next();
+                if (value != null && json.next() == null) return value.json();
+                throw new CommandFailure(Exit.USAGE, "the state must be one JSON value");
+            } catch (JsonFile.Malformed e) {
+                throw new CommandFailure(
+                        Exit.USAGE, e.place() + " of the state cannot be read: " + e.getMessage());
             }
-            return json.toByteArray();
         }
     }
 

@@ -25,14 +25,17 @@ public final class EntityImport {
     private final boolean replaces;
 
     /** The lines that were read, and are not done. */
-    private final Deque<byte[]> waiting = new ArrayDeque<>();
+    private final Deque<JsonFile.Value> waiting = new ArrayDeque<>();
 
     private long waitingBytes;
 
     /** Twice what the node took of the last batch, because the rest is sent again. */
     private int batchLines = BATCH_LINES_MIN;
 
-    private long linesDone;
+    /** Ends the import when the lines before it are done. */
+    private JsonFile.Malformed malformed;
+
+    private JsonFile.Value lastDone;
     private long imported;
     private long unchanged;
 
@@ -48,19 +51,22 @@ public final class EntityImport {
     }
 
     public int from(String file) {
-        try (TextLines lines = new TextLines(file)) {
+        try (JsonFile lines = new JsonFile(file)) {
             // Even an empty file is sent, so that a wrong kind or token is reported.
             read(lines);
             do {
                 send();
                 read(lines);
             } while (!waiting.isEmpty());
+            if (malformed != null) {
+                throw refused(Exit.USAGE, malformed.place(), malformed.getMessage());
+            }
         } catch (CommandFailure e) {
-            if (linesDone == 0) throw e;
+            if (lastDone == null) throw e;
             throw new CommandFailure(
                     e.exit(),
-                    "%s\nUp to line %d it has %s. The import can be repeated"
-                            .formatted(e.getMessage(), linesDone, summary()));
+                    "%s\nUp to %s it has %s. The import can be repeated"
+                            .formatted(e.getMessage(), lastDone.place(), summary()));
         }
         return command.printResult(
                 Json.object().put("imported", imported).put("unchanged", unchanged), summary());
@@ -74,12 +80,18 @@ public final class EntityImport {
                 + (unchanged == 0 ? "" : others.formatted(unchanged));
     }
 
-    private void read(TextLines lines) {
-        while (waiting.size() < batchLines && waitingBytes < BATCH_BYTES_MAX) {
-            byte[] line = lines.next();
-            if (line == null) return;
-            waiting.add(line);
-            waitingBytes += line.length + 1;
+    private void read(JsonFile lines) {
+        try {
+            while (malformed == null
+                    && waiting.size() < batchLines
+                    && waitingBytes < BATCH_BYTES_MAX) {
+                JsonFile.Value line = lines.nextItem();
+                if (line == null) return;
+                waiting.add(line);
+                waitingBytes += line.json().length + 1;
+            }
+        } catch (JsonFile.Malformed e) {
+            malformed = e;
         }
     }
 
@@ -89,7 +101,7 @@ public final class EntityImport {
                 .limit(batchLines)
                 .forEach(
                         line -> {
-                            body.writeBytes(line);
+                            body.writeBytes(line.json());
                             body.write('\n');
                         });
         HttpRequest request = post.body(body.toByteArray());
@@ -104,16 +116,23 @@ public final class EntityImport {
             NodeCalls.requireSuccess(response);
             throw EntityCalls.noEntities();
         }
-        throw new CommandFailure(
+        throw refused(
                 response.status() == BAD_REQUEST ? Exit.USAGE : Exit.REJECTED,
-                "line " + (linesDone + 1) + " cannot be imported: " + result.reason());
+                waiting.element().place(),
+                result.reason());
+    }
+
+    private static CommandFailure refused(int exit, String place, String why) {
+        return new CommandFailure(exit, place + " cannot be imported: " + why);
     }
 
     private void advance(JsonNode counts) {
         int lines = counts.path("lines").asInt();
         batchLines = Math.max(BATCH_LINES_MIN, 2 * lines);
-        for (int i = 0; i < lines; i++) waitingBytes -= waiting.remove().length + 1;
-        linesDone += lines;
+        for (int i = 0; i < lines; i++) {
+            lastDone = waiting.remove();
+            waitingBytes -= lastDone.json().length + 1;
+        }
         imported += counts.path("imported").asLong();
         unchanged += counts.path("unchanged").asLong();
         if (lines > 0) calls.progressed(imported + unchanged);

@@ -34,12 +34,13 @@ class ExportImportTest extends ServedCommands {
     }
 
     /** As {@code export > keys.jsonl} writes it in Windows PowerShell. */
-    @ParameterizedTest
-    @ValueSource(strings = {"import", "txn"})
-    void anotherEncodingIsNamed(String command) throws IOException {
+    @Test
+    void importReadsUtf16AndTxnNamesIt() throws IOException {
         byte[] text = "\uFEFF{\"key\":\"z\",\"value\":\"1\"}".getBytes(StandardCharsets.UTF_16LE);
         Path file = Files.write(directory.resolve("keys.jsonl"), text);
-        assertThat(run(command, file.toString())).isEqualTo(Exit.USAGE);
+        assertThat(run("import", file.toString())).isZero();
+        assertThat(terminal.out()).contains("imported 1 key");
+        assertThat(run("txn", file.toString())).isEqualTo(Exit.USAGE);
         assertThat(terminal.err())
                 .isEqualTo("ringfence: " + file + " is UTF-16: save it as UTF-8\n");
     }
@@ -63,7 +64,7 @@ class ExportImportTest extends ServedCommands {
     @ValueSource(
             strings = {
                 "{\"key\":\"twice\",\"value\":\"1\",\"key\":\"other\"}",
-                "{\"key\":\"twice\",\"value\":\"1\"}{\"key\":\"lost\",\"value\":\"2\"}",
+                "{\"key\":\"twice\",\"value\":\"1\"",
                 "{\"key\":\"twice\",\"value\":\"\\ud83d\"}"
             })
     void aLineThatWouldLoseDataIsRejected(String line) throws IOException {

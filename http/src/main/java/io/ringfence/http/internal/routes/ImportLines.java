@@ -1,18 +1,17 @@
 package io.ringfence.http.internal.routes;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.io.JsonEOFException;
+import io.ringfence.api.internal.codec.JsonSource;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.http.Utf8;
 import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -26,18 +25,6 @@ import java.util.Optional;
  */
 final class ImportLines implements Iterator<Repair.Import> {
     private static final String FORM = "{\"key\":\"17\",\"state\":{...}}";
-
-    /** The size of the body limits a number, and the kind's codec has its own limits. */
-    private static final JsonFactory JSON =
-            JsonFactory.builder()
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                    .streamReadConstraints(
-                            StreamReadConstraints.builder()
-                                    .maxNumberLength(Integer.MAX_VALUE)
-                                    .maxNameLength(Integer.MAX_VALUE)
-                                    .build())
-                    .build();
 
     private final Kind<?, ?, ?, ?> kind;
     private final boolean replaces;
@@ -102,14 +89,15 @@ final class ImportLines implements Iterator<Repair.Import> {
             String text = Utf8.text(bytes, 1);
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("it is not UTF-8: save the file as UTF-8", e);
+            throw new IllegalArgumentException(
+                    "it is not UTF-8: send JSON in UTF-8, without compression", e);
         }
     }
 
     private Repair.Import command(String line) {
-        try (JsonParser json = JSON.createParser(line)) {
+        try (JsonParser json = JsonSource.parser(new StringReader(line))) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw malformed("it is not an object; jq -c '.[]' converts an array");
+                throw malformed("it is not an object");
             }
             String key = null;
             String state = null;
@@ -118,7 +106,7 @@ final class ImportLines implements Iterator<Repair.Import> {
                 json.nextToken();
                 switch (field) {
                     case "key" -> key = key(json);
-                    case "state" -> state = source(json, line);
+                    case "state" -> state = source(json);
                     case "unreadable" ->
                             throw new IllegalArgumentException(
                                     "its state was unreadable when it was exported: correct the"
@@ -132,8 +120,6 @@ final class ImportLines implements Iterator<Repair.Import> {
             }
             kind.states().parse(state);
             return new Repair.Import(EntityIds.of(kind.name(), key), state, replaces);
-        } catch (JsonEOFException e) {
-            throw malformed("it ends within its object; jq -c joins the lines of an object");
         } catch (IOException e) {
             throw notJson(e);
         }
@@ -148,32 +134,30 @@ final class ImportLines implements Iterator<Repair.Import> {
     }
 
     /** The current value as it was written, so that no number is rounded. */
-    private static String source(JsonParser json, String line) throws IOException {
-        int start = (int) json.currentTokenLocation().getCharOffset();
-        json.skipChildren().finishToken();
-        return line.substring(start, (int) json.currentLocation().getCharOffset());
+    private static String source(JsonParser json) throws IOException {
+        return new String(JsonSource.value(json), StandardCharsets.UTF_8);
     }
 
     /**
-     * Throws {@link IllegalArgumentException} for a name that occurs twice, of which the kind would
-     * read one.
+     * Throws {@link IllegalArgumentException} unless the state is one JSON value, in whose objects
+     * no name occurs twice.
      */
     static String checked(String state) {
-        try (JsonParser json = JSON.createParser(state)) {
-            json.nextToken();
-            json.skipChildren();
-            return state;
+        try (JsonParser json = JsonSource.parser(new StringReader(state))) {
+            String value = json.nextToken() == null ? null : source(json);
+            if (value != null && json.nextToken() == null) return value;
+            throw new IllegalArgumentException("it must be one JSON value");
         } catch (IOException e) {
             throw notJson(e);
         }
     }
 
     private static IllegalArgumentException notJson(IOException e) {
-        String why =
+        return new IllegalArgumentException(
                 e instanceof JsonProcessingException json
-                        ? json.getOriginalMessage()
-                        : e.getMessage();
-        return new IllegalArgumentException("it is not JSON: " + why, e);
+                        ? JsonSource.problem(json)
+                        : e.getMessage(),
+                e);
     }
 
     private static IllegalArgumentException malformed(String why) {
