@@ -1,5 +1,6 @@
 package shop
 
+import com.fasterxml.jackson.annotation.JsonInclude
 import io.ringfence.entity.Migration
 import io.ringfence.testkit.*
 import io.ringfence.testkit.EntityChangeTable.Row
@@ -73,6 +74,13 @@ class EntityChangeChecks {
             listOf(NullableTags(0, listOf()), NullableTags(1, listOf()), NullableTags(1, null))) {},
         "tags", true)
 
+    data class Label(override val key: String, override val state: Int) : Fields
+    data class Labeled(@JsonInclude(JsonInclude.Include.NON_NULL) val label: String? = "none", val size: Int)
+
+    /** Even an export leaves out this null. */
+    private val labeled = object : TableKind<Labeled, Label>("kotlin-omitted", ::Label,
+        listOf(Labeled("", 0), Labeled("a", 1), Labeled(null, 1))) {}
+
     private val rows = EntityChangeTable.inJava() + listOf(restructured, fromInt, joined, defaulted, nullable, nullableList)
 
     interface Fields : Select {
@@ -85,4 +93,7 @@ class EntityChangeChecks {
     fun theRowsOfJavaAndKotlinOnTheTestkit(folder: Path) = EntityChangeTable.checkWithHistory(rows, folder)
 
     fun theRowsOfJavaAndKotlinOnARunningGroup(root: Path) = EntityChangeGroup(rows, root).use { it.run() }
+
+    fun exportsOfTheRowsInANewGroup(root: Path) =
+        EntityChangeGroup(rows + Row(labeled, labeled, "label", true), root).use { it.importIntoANewGroup() }
 }

@@ -18,6 +18,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.api.RingfenceClient;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
 import io.ringfence.entity.internal.WholeState;
@@ -78,12 +79,40 @@ public final class EntityChangeGroup implements AutoCloseable {
         }
     }
 
-    /** Imports the state as an export shows it. */
+    /** Imports the state as an export of that release shows it. */
     private static <S> Repair importing(TableKind<S, ?> entity, int state) {
         Kind<S, ?, ?, ?> kind = Kind.of(entity);
         String id = EntityIds.of(kind.name(), "imported");
-        byte[] stored = kind.states().write(id, entity.state(state), kind.states().last());
-        return new Repair.Import(id, WholeState.of(kind, id, stored).json(), true);
+        int revision = kind.states().last();
+        byte[] stored = kind.states().write(id, entity.state(state), revision);
+        GivenState given = new GivenState(WholeState.of(kind, id, stored).json(), revision, true);
+        return new Repair.Import(id, Optional.of(given), Optional.empty(), true, "");
+    }
+
+    /** A group that has never had the earlier release has stored none of its defaults. */
+    public void importIntoANewGroup() throws InterruptedException {
+        start(Row::after, "automatic", false);
+        rows.forEach(row -> write(row.after(), "idle", PLAIN));
+        rows.forEach(this::exportsOfBothReleasesAreImported);
+    }
+
+    private void exportsOfBothReleasesAreImported(Row row) {
+        assertImported(row, row.before(), PLAIN);
+        assertImported(row, row.after(), NEW);
+        assertImported(row, row.after(), PLAIN);
+    }
+
+    private void assertImported(Row row, TableKind<?, ?> exporter, int state) {
+        done(once(importing(exporter, state)).thenApply(outcome -> outcome.map(any -> true)));
+        SortedMap<String, ?> page = done(client(row.after()).scan("i", "", 2, WITHIN));
+        assertThat(page)
+                .as(row.name())
+                .isEqualTo(
+                        Map.of(
+                                "idle",
+                                row.after().state(PLAIN),
+                                "imported",
+                                row.after().state(state)));
     }
 
     private void aRollbackRefusesOnlyWhatIsNew(Row row) {
@@ -93,6 +122,9 @@ public final class EntityChangeGroup implements AutoCloseable {
         if (row.inState()) {
             assertWaits(once(row.before().command("new", PLAIN)), row.name(), row + "/new");
             assertWaits(client(row.before()).state("new", WITHIN), row.name());
+            assertThat(once(importing(row.after(), NEW)).toCompletableFuture().join())
+                    .as(row.name())
+                    .isInstanceOf(Outcome.Rejected.class);
         } else {
             assertState(row.before(), "new", NEW);
         }
@@ -105,20 +137,7 @@ public final class EntityChangeGroup implements AutoCloseable {
             await(() -> assertThat(delivered).contains(row.after().command(key, PLAIN)));
         }
         assertThat(delivered).contains(row.after().command("new", NEW));
-        for (int state : List.of(PLAIN, NEW)) {
-            done(
-                    once(importing(row.after(), state))
-                            .thenApply(outcome -> outcome.map(any -> true)));
-            SortedMap<String, ?> page = done(client(row.after()).scan("i", "", 2, WITHIN));
-            assertThat(page)
-                    .as(row.name())
-                    .isEqualTo(
-                            Map.of(
-                                    "idle",
-                                    row.after().state(PLAIN),
-                                    "imported",
-                                    row.after().state(state)));
-        }
+        exportsOfBothReleasesAreImported(row);
     }
 
     /** Without a session, so that the rejection is not retried. */

@@ -79,7 +79,7 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     public byte[] encodeReply(EntityReply reply) {
         if (reply instanceof EntityReply.Page page) return encodePage(page);
         if (reply instanceof EntityReply.Repaired repaired) {
-            return Frames.join(REPAIRED, repaired.changed() ? YES : Frames.NONE);
+            return Frames.join(REPAIRED, encodeRepaired(repaired));
         }
         if (reply instanceof EntityReply.State state) {
             return Frames.join(
@@ -102,7 +102,8 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
             List<byte[]> parts = Frames.split(bytes, 2);
             if (Arrays.equals(parts.get(0), PAGE)) return page(parts);
             if (Arrays.equals(parts.get(0), REPAIRED)) {
-                return new EntityReply.Repaired(parts.get(1).length > 0);
+                byte[] code = parts.get(1);
+                return EntityReply.Repaired.values()[code.length == 0 ? 0 : code[0]];
             }
             var state =
                     new EntityReply.State(
@@ -114,6 +115,13 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
                     : new EntityReply.Unchanged(reply(parts.get(3)), state);
         }
         return reply(bytes);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // the enum says that its order is encoded
+    private static byte[] encodeRepaired(EntityReply.Repaired repaired) {
+        return repaired == EntityReply.Repaired.UNCHANGED
+                ? Frames.NONE
+                : new byte[] {(byte) repaired.ordinal()};
     }
 
     private static byte[] encodePage(EntityReply.Page page) {

@@ -23,8 +23,10 @@ public sealed interface EntityQuery {
             KEYS,
             /** What {@link Kind#received} decodes. */
             STATES,
-            /** The line of an export. */
-            LINES
+            /** Like {@link #EXPORT}. Builds before data format 6 send it. */
+            LINES,
+            /** The line of an export. Builds whose lines have only a key and a state reject it. */
+            EXPORT
         }
 
         /** Throws {@link IllegalArgumentException} unless these are valid arguments of a scan. */

@@ -15,8 +15,15 @@ public sealed interface EntityReply {
      */
     record State(String id, byte[] json, boolean deleted) implements EntityReply {}
 
-    /** The reply to a {@link Repair}. */
-    record Repaired(boolean changed) implements EntityReply {}
+    /** The reply to a {@link Repair}. The order of the constants is part of their encoding. */
+    enum Repaired implements EntityReply {
+        UNCHANGED,
+        CHANGED,
+        /** The line is skipped, because its entity has changed since the export. */
+        STALE,
+        /** The line is skipped, because its entity does not exist. */
+        GONE
+    }
 
     /** The reply to an {@link Awaited} command that has left that state as it was. */
     record Unchanged(Reply reply, State state) implements EntityReply {}

@@ -3,6 +3,10 @@ package io.ringfence.entity.internal;
 import io.ringfence.api.internal.codec.AwaitsUpgrade;
 import io.ringfence.entity.internal.encoding.Frames;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * An operator's command, which stores or deletes a state without decoding the old one. Entries and
@@ -12,37 +16,89 @@ public sealed interface Repair {
     String id();
 
     /** An empty {@code digest} matches any state. */
-    record Replace(String id, String json, String digest) implements Repair {}
+    record Replace(String id, GivenState state, String digest) implements Repair {}
 
     /** An empty {@code digest} matches any state. */
     record Delete(String id, String digest) implements Repair {}
 
-    /** Leaves an existing state as it is, unless it {@code replaces}. */
-    record Import(String id, String json, boolean replaces) implements Repair {}
+    /**
+     * Leaves an existing entity as it is, unless it {@code replaces}.
+     *
+     * @param state empty for an entity that has only timers
+     * @param timers their times by name; empty if the entity keeps its timers
+     * @param digest that of the exported line, which a replacement requires; empty for none
+     */
+    record Import(
+            String id,
+            Optional<GivenState> state,
+            Optional<SortedMap<String, Long>> timers,
+            boolean replaces,
+            String digest)
+            implements Repair {}
 
+    /**
+     * Builds before data format 6 know only the capital codes, and ignore further frames. So they
+     * reject the other codes, instead of dropping a revision, a digest or timers.
+     */
     default byte[] bytes() {
-        if (this instanceof Replace c) return join("R", c.id(), c.json(), c.digest());
-        if (this instanceof Delete c) return join("D", c.id(), "", c.digest());
+        if (this instanceof Replace c)
+            return join("r", c.digest(), Optional.of(c.state()), List.of());
+        if (this instanceof Delete c) return join("D", c.digest(), Optional.empty(), List.of());
         Import c = (Import) this;
-        return join(c.replaces() ? "O" : "I", c.id(), c.json(), "");
+        List<byte[]> timers = c.timers().map(Repair::encoded).stream().toList();
+        return join(c.replaces() ? "o" : "i", c.digest(), c.state(), timers);
     }
 
-    private static byte[] join(String code, String id, String json, String digest) {
+    private byte[] join(String code, String digest, Optional<GivenState> state, List<byte[]> more) {
+        Stream<String> texts =
+                Stream.of(
+                        code,
+                        id(),
+                        state.map(GivenState::json).orElse(""),
+                        digest,
+                        state.map(given -> Integer.toString(given.revision())).orElse(""),
+                        state.filter(GivenState::whole).isPresent() ? "W" : "");
         return Frames.join(
-                Frames.bytes(code), Frames.bytes(id), Frames.bytes(json), Frames.bytes(digest));
+                Stream.concat(texts.map(Frames::bytes), more.stream()).toArray(byte[][]::new));
+    }
+
+    private static byte[] encoded(SortedMap<String, Long> timers) {
+        return Frames.join(
+                timers.entrySet().stream()
+                        .flatMap(timer -> Stream.of(timer.getKey(), timer.getValue().toString()))
+                        .map(Frames::bytes)
+                        .toArray(byte[][]::new));
     }
 
     static Repair of(byte[] bytes) {
         List<byte[]> parts = Frames.split(bytes, 4);
         String id = Frames.text(parts.get(1));
-        String json = Frames.text(parts.get(2));
         String digest = Frames.text(parts.get(3));
         return switch (Frames.text(parts.get(0))) {
-            case "R" -> new Replace(id, json, digest);
+            case "R", "r" -> new Replace(id, state(parts).orElseThrow(), digest);
             case "D" -> new Delete(id, digest);
-            case "I" -> new Import(id, json, false);
-            case "O" -> new Import(id, json, true);
+            case "I", "i" -> new Import(id, state(parts), timers(parts), false, digest);
+            case "O", "o" -> new Import(id, state(parts), timers(parts), true, digest);
             default -> throw AwaitsUpgrade.ofUnknown("this repair of an entity", null);
         };
+    }
+
+    private static Optional<GivenState> state(List<byte[]> parts) {
+        String json = Frames.text(parts.get(2));
+        if (parts.size() == 4) return Optional.of(new GivenState(json, GivenState.UNNAMED, false));
+        String revision = Frames.text(parts.get(4));
+        if (revision.isEmpty()) return Optional.empty();
+        return Optional.of(
+                new GivenState(json, Integer.parseInt(revision), parts.get(5).length > 0));
+    }
+
+    private static Optional<SortedMap<String, Long>> timers(List<byte[]> parts) {
+        if (parts.size() <= 6) return Optional.empty();
+        SortedMap<String, Long> timers = new TreeMap<>();
+        List<byte[]> pairs = Frames.split(parts.get(6), 0);
+        for (int i = 0; i < pairs.size(); i += 2) {
+            timers.put(Frames.text(pairs.get(i)), Long.valueOf(Frames.text(pairs.get(i + 1))));
+        }
+        return Optional.of(timers);
     }
 }

@@ -10,6 +10,7 @@ import io.ringfence.api.internal.codec.JsonCommands;
 import io.ringfence.api.internal.codec.JsonEvents;
 import io.ringfence.api.internal.codec.JsonType;
 import io.ringfence.api.internal.codec.KindTypes;
+import io.ringfence.api.internal.codec.LaterNames;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.values.Difference;
@@ -99,16 +100,57 @@ public final class Revisions<S> {
     }
 
     /**
-     * Decodes an operator's JSON as the kind's own class, or throws {@link
-     * IllegalArgumentException}.
+     * Throws {@link IllegalArgumentException} unless this release can read and migrate an
+     * operator's JSON.
      */
-    @SuppressWarnings("unchecked") // the last revision has the kind's class
-    public S parse(String json) {
-        try {
-            return (S) codecs(last()).stored().event().readExactly(json);
-        } catch (IllegalArgumentException e) {
+    public void check(String id, GivenState given) {
+        int revision = revisionOf(given);
+        migrated(id, revision, parse(given, revision));
+    }
+
+    /** An operator's JSON as the group stores it in its revision. Fails like {@link #check}. */
+    RevisedJson stored(String id, GivenState given) {
+        int revision = revisionOf(given);
+        Kind.Written<Object> written =
+                Kind.written("state", codecs(revision).stored(), parse(given, revision));
+        migrated(id, revision, written.read());
+        return new RevisedJson(revision, written.json());
+    }
+
+    /** The JSON of two revisions may differ only in its meaning, so no revision is guessed. */
+    private int revisionOf(GivenState given) {
+        if (given.revision() > last()) {
             throw new IllegalArgumentException(
-                    "the kind " + kind + " cannot read this state: " + FailureText.part(e), e);
+                    ("the state has revision %d of %s, and needs a later release: this one has only"
+                                    + " revision %s")
+                            .formatted(
+                                    given.revision(), kind, last() == 1 ? "1" : "1 to " + last()));
+        }
+        if (given.revision() != GivenState.UNNAMED) return given.revision();
+        if (last() == 1) return 1;
+        throw new IllegalArgumentException(
+                ("the state names no revision, and the kind %1$s has revisions 1 to %2$d: add"
+                                + " --revision %2$d if the state has the current class, or the"
+                                + " revision of the release that exported it")
+                        .formatted(kind, last()));
+    }
+
+    private Object parse(GivenState given, int revision) {
+        JsonType<Object> type = codecs(revision).stored().event();
+        try {
+            Object value = (given.whole() ? type.exported() : type).readExactly(given.json());
+            LaterNames later = group.get().later();
+            if (!later.isEmpty()) {
+                later.requireKnown(ReleaseTypes.STATE, type.whole(), given.json(), value);
+            }
+            return value;
+        } catch (IllegalArgumentException e) {
+            String reader =
+                    (last() == 1 ? "" : "revision " + revision + " of ") + "the kind " + kind;
+            // Without its cause, which would make the sender wait for an upgrade.
+            throw new IllegalArgumentException(
+                    reader + " cannot read this state: " + FailureText.part(e),
+                    e instanceof AwaitsUpgrade ? null : e);
         }
     }
 

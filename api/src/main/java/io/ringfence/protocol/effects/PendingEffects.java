@@ -179,6 +179,10 @@ public final class PendingEffects {
         return byTime;
     }
 
+    public Optional<ScheduledTimer> timer(String key) {
+        return Optional.ofNullable(byKey.get(key));
+    }
+
     /** The sum of {@link ScheduledTimer#sizeBytes}. */
     public long timerBytes() {
         return timerBytes;

@@ -188,6 +188,11 @@ class EntityExportTest {
         return pages;
     }
 
+    private static String keysAndStates(String exported) {
+        return exported.replaceAll(
+                ",\"revision\":1,\"digest\":\"[0-9a-f]{16}\",\"timers\":\\{}", "");
+    }
+
     private static String reason(CompletionStage<? extends Outcome<?>> outcome) {
         return ((Outcome.Rejected<?>) outcome.toCompletableFuture().join()).rejection().reason();
     }
@@ -300,7 +305,7 @@ class EntityExportTest {
         done(invoices.submit(new Invoice.Write("e/0", new Invoice.State("", null, 0)), TIMEOUT));
 
         String exported = run("export", "invoice", "e/");
-        assertThat(exported)
+        assertThat(keysAndStates(exported))
                 .startsWith(
                         "{\"key\":\"e/0\",\"state\":"
                                 + "{\"customer\":\"\",\"number\":0,\"total\":null}}\n")
@@ -464,6 +469,7 @@ class EntityExportTest {
 
         stopped.toCompletableFuture().join();
         assertThat(done(stock.count("", TIMEOUT))).isEqualTo(ARTICLES);
-        assertThat(run("export", "stock")).isEqualTo(Files.readString(Path.of(lines)));
+        assertThat(keysAndStates(run("export", "stock")))
+                .isEqualTo(Files.readString(Path.of(lines)));
     }
 }

@@ -190,7 +190,19 @@ class StoredTimersTest {
         assertThat(server.strings("SELECT key FROM clocks")).hasSize(CLOCKS + 1);
         assertThat(server.strings("SELECT command FROM clocks_history WHERE key = 'broken'"))
                 .containsExactly("Wind");
+        anExportHasTimersOfBothKinds();
         aRepairCancelsTimersOfBothKinds();
+    }
+
+    private void anExportHasTimersOfBothKinds() throws IOException {
+        String line = scene.online("export", "clock", "old");
+        assertThat(parse(line).required("timers").properties())
+                .map(timer -> Instant.parse(timer.getValue().asText()).toEpochMilli() - startMillis)
+                .containsExactly(2 * DAY_MILLIS, DAY_MILLIS, 3 * DAY_MILLIS);
+
+        Path corrected = Files.writeString(root.resolve("lines"), line.replace(":1}", ":7}"));
+        assertThat(scene.online("import", "clock", corrected.toString(), "--replace"))
+                .contains("imported 1 entity");
     }
 
     private void aRepairCancelsTimersOfBothKinds() {

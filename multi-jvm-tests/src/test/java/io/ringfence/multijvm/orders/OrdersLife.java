@@ -293,7 +293,8 @@ final class OrdersLife {
                     lines.add("{\"key\":\"" + id + "\",\"state\":" + order + "}");
                 });
         Path file = Files.write(cluster.directory().resolve("orders.jsonl"), lines);
-        nodes.run("import", "order", file.toString(), "--replace");
+        String revision = nodes.has(release, Change.MIGRATION) ? "2" : "1";
+        nodes.run("import", "order", file.toString(), "--replace", "--revision", revision);
         return orders.size() + " orders of release " + release;
     }
 

@@ -6,8 +6,10 @@ import io.ringfence.api.internal.Partition;
 import io.ringfence.api.internal.client.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -20,6 +22,9 @@ public final class Importer {
     /** A large state counts as one command for each this many characters. */
     private static final int COMMAND_CHARS = 512;
 
+    /** A timer counts as this many characters of a state. */
+    private static final int TIMER_CHARS = 64;
+
     /** A batch that is slow ends early, so that its sender can show progress. */
     private static final Duration BATCH_TIME = Duration.ofSeconds(1);
 
@@ -30,10 +35,19 @@ public final class Importer {
      * What became of a batch.
      *
      * @param done how many of its first commands are applied. Some later ones may be too
-     * @param changed how many of those have stored a state
+     * @param changed how many of those have changed their entity
+     * @param skipped those of them whose digests do not match
      * @param failure the outcome of the next command, if it was submitted
      */
-    public record Result(int done, int changed, Optional<Outcome<?>> failure) {}
+    public record Result(
+            int done, int changed, List<Skipped> skipped, Optional<Outcome<?>> failure) {}
+
+    /**
+     * A line whose entity has changed or gone since its export.
+     *
+     * @param before how many commands of the batch precede its own
+     */
+    public record Skipped(int before, String id, boolean exists) {}
 
     private record Sent(String id, int weight, CompletableFuture<Outcome<EntityReply>> outcome) {}
 
@@ -59,12 +73,19 @@ public final class Importer {
         }
     }
 
+    private static int weight(Repair.Import command) {
+        int chars = command.state().map(state -> state.json().length()).orElse(0);
+        int timers = command.timers().map(Map::size).orElse(0);
+        return 1 + (chars + timers * TIMER_CHARS) / COMMAND_CHARS;
+    }
+
     private final class Batch {
         private final Iterator<Repair.Import> commands;
         private final Map<String, String> metadata;
         private final Deadline deadline;
         private final Queue<Sent> sent = new ArrayDeque<>();
         private final Set<String> ids = new HashSet<>();
+        private final List<Skipped> skipped = new ArrayList<>();
         private int weight;
         private int done;
         private int changed;
@@ -88,7 +109,7 @@ public final class Importer {
                 }
             } while (hasMore() && !end.isOver());
             settleAll();
-            return new Result(done, changed, failure);
+            return new Result(done, changed, skipped, failure);
         }
 
         private void runRound() {
@@ -110,7 +131,7 @@ public final class Importer {
                 // A retry could reverse two commands for one key.
                 while (ids.contains(command.id())) settleFirst();
                 if (failure.isPresent()) return;
-                int own = 1 + command.json().length() / COMMAND_CHARS;
+                int own = weight(command);
                 var outcome =
                         group.submit(command, metadata, deadline.left())
                                 .thenApply(each -> noted(command, each));
@@ -144,11 +165,20 @@ public final class Importer {
             weight -= first.weight();
             if (failure.isPresent()) return;
             if (outcome instanceof Outcome.Done<EntityReply> applied) {
-                done++;
-                if (((EntityReply.Repaired) applied.result()).changed()) changed++;
+                count(first.id(), (EntityReply.Repaired) applied.result());
             } else {
                 failure = Optional.of(outcome);
             }
+        }
+
+        private void count(String id, EntityReply.Repaired result) {
+            switch (result) {
+                case UNCHANGED -> {}
+                case CHANGED -> changed++;
+                case STALE -> skipped.add(new Skipped(done, id, true));
+                case GONE -> skipped.add(new Skipped(done, id, false));
+            }
+            done++;
         }
     }
 }

@@ -1,14 +1,13 @@
 package io.ringfence.entity.internal;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.ringfence.entity.internal.EntityQuery.Scan;
 import io.ringfence.entity.internal.EntityReply.Page;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.protocol.effects.PendingEffects;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * One partition's answer to a scan.
@@ -22,18 +21,18 @@ public record ScanPage(Kind<?, ?, ?, ?> kind, Scan scan, int bytesMax, int reply
 
     /**
      * Blocks, and calls the user's constructors. Throws {@code StateUnavailable} if a read fails.
+     *
+     * @param effects those after the same entry as the entities
      */
-    public Page read(EntityMap entities) {
-        EntityRange range =
-                EntityRange.read(
-                        entities, kind.name(), scan.prefix(), scan.after(), scan.limit(), bytesMax);
+    public Page read(EntityMap entities, PendingEffects effects) {
+        EntityRange range = EntityRange.read(entities, scan, bytesMax);
         List<Page.Item> items = new ArrayList<>();
         long bytes = 0;
         for (EntityRange.Item stored : range.items()) {
             int keyBytes = ITEM_BYTES + Frames.bytes(stored.key()).length;
-            byte[] value = value(stored);
+            byte[] value = value(stored, effects);
             if (keyBytes + value.length > replyBytesMax) {
-                value = tooLarge(stored.key(), value.length);
+                value = tooLarge(stored, value.length);
             }
             bytes += keyBytes + value.length;
             if (bytes > bytesMax && !items.isEmpty()) return new Page(items, true);
@@ -42,14 +41,11 @@ public record ScanPage(Kind<?, ?, ?, ?> kind, Scan scan, int bytesMax, int reply
         return new Page(items, range.more());
     }
 
-    private byte[] value(EntityRange.Item stored) {
+    private byte[] value(EntityRange.Item stored, PendingEffects effects) {
         return switch (scan.form()) {
             case KEYS -> Frames.NONE;
             case STATES -> forClient(id(stored.key()), stored.state());
-            case LINES -> {
-                WholeState<?> whole = WholeState.of(kind, id(stored.key()), stored.state());
-                yield line(stored.key(), whole.json(), whole.unreadable());
-            }
+            case LINES, EXPORT -> new ExportLine(kind, stored).bytes(effects);
         };
     }
 
@@ -65,27 +61,12 @@ public record ScanPage(Kind<?, ?, ?, ?> kind, Scan scan, int bytesMax, int reply
         }
     }
 
-    private byte[] tooLarge(String key, int bytes) {
+    private byte[] tooLarge(EntityRange.Item stored, int bytes) {
         String why =
                 "the state has %d bytes, and a reply may have %d (ringfence.reply-size)"
                         .formatted(bytes, replyBytesMax);
-        return scan.form() == Scan.Form.LINES
-                ? line(key, "null", Optional.of(why))
-                : Kind.unreadable(id(key), new IllegalArgumentException(why)).json();
-    }
-
-    /** Only a raw value of the user's serializer can contain a line break, and only as space. */
-    private static byte[] line(String key, String state, Optional<String> unreadable) {
-        return Frames.bytes(
-                "{\"key\":"
-                        + quoted(key)
-                        + ",\"state\":"
-                        + state.replace('\n', ' ').replace('\r', ' ')
-                        + unreadable.map(why -> ",\"unreadable\":" + quoted(why)).orElse("")
-                        + "}");
-    }
-
-    private static String quoted(String text) {
-        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+        return scan.form() == Scan.Form.STATES
+                ? Kind.unreadable(id(stored.key()), new IllegalArgumentException(why)).json()
+                : new ExportLine(kind, stored).withoutContent(why);
     }
 }

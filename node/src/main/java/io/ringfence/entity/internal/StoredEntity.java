@@ -51,9 +51,13 @@ public record StoredEntity(byte[] state, SortedMap<String, Long> timers) {
 
     /** Identifies the stored state, so that a repair can require it. */
     public String digest() {
+        return digest(state);
+    }
+
+    static String digest(byte[] bytes) {
         try {
             return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(state), 0, DIGEST_BYTES);
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, DIGEST_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("every JVM has SHA-256", e);
         }

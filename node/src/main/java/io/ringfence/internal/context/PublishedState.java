@@ -10,6 +10,7 @@ import io.ringfence.protocol.Moment;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.ServingState;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.leader.Candidates;
 import io.ringfence.protocol.leader.ClockReport;
 import io.ringfence.protocol.leader.LeaderRules;
@@ -37,8 +38,8 @@ public final class PublishedState {
     /** The sessions of the local replica after an entry, and that entry's steady time. */
     public record AppliedSessions(Index at, Sessions sessions, long steadyMillis) {}
 
-    /** The state of the local replica after an entry. */
-    public record AppliedState(EntryId at, Object state) {}
+    /** The state of the local replica after an entry, and its timers and outboxes in the heap. */
+    public record AppliedState(EntryId at, Object state, PendingEffects effects) {}
 
     private volatile Optional<View> replica = Optional.empty();
     private volatile AppliedSessions sessions = new AppliedSessions(Index.ZERO, Sessions.NONE, 0);
@@ -111,8 +112,8 @@ public final class PublishedState {
         return state;
     }
 
-    public void state(EntryId at, Object now) {
-        state = Optional.ofNullable(now).map(any -> new AppliedState(at, now));
+    public void state(EntryId at, Object now, PendingEffects effects) {
+        state = Optional.ofNullable(now).map(any -> new AppliedState(at, now, effects));
         if (!stateAwaited) return;
         synchronized (this) {
             stateAwaited = false;

@@ -134,13 +134,13 @@ public final class Machine<S, C, R> {
     Machine<S, C, R> reset() {
         changes.restartAfter(EntryId.ZERO);
         shared.published().applied(EntryId.ZERO, Sessions.NONE, 0);
-        publishState(EntryId.ZERO, null);
+        publishState(EntryId.ZERO, null, PendingEffects.NONE);
         return new Machine<>(stateMachine, replyBytesMax, changes, shared);
     }
 
-    private void publishState(EntryId at, S now) {
+    private void publishState(EntryId at, S now, PendingEffects pending) {
         boolean isRead = shared.groupSettings().inspector() || shared.storage().isScanned();
-        if (isRead) shared.published().state(at, now);
+        if (isRead) shared.published().state(at, now, pending);
     }
 
     /** A new instance with the snapshot's content, positioned after its entry. */
@@ -150,7 +150,7 @@ public final class Machine<S, C, R> {
         machine.sessions = restored.sessions();
         machine.effects = restored.effects();
         machine.publishEffects(snapshot.index());
-        publishState(snapshot.at(), restored.state());
+        publishState(snapshot.at(), restored.state(), restored.effects());
         machine.applied = snapshot.at();
         machine.stampMillis = snapshot.position().stampMillis();
         machine.stepsMillis = snapshot.position().stepsMillis();
@@ -253,7 +253,7 @@ public final class Machine<S, C, R> {
     void publishChanges() {
         changes.publishUpTo(applied);
         publishEffects(applied.index());
-        publishState(applied, state);
+        publishState(applied, state, effects);
         shared.published().applied(applied, sessions, stampMillis - stepsMillis);
     }
 

@@ -114,8 +114,7 @@ final class Scans {
                                         () ->
                                                 new StateUnavailable(
                                                         "the replica is restoring its state"));
-                return new Outcome.Done<>(
-                        page(query.query(), (EntityMap) applied.state()), applied.at());
+                return new Outcome.Done<>(page(query.query(), applied), applied.at());
             } catch (StateUnavailable e) {
                 return MachineQueries.unavailable(e);
             } catch (Throwable e) {
@@ -126,7 +125,7 @@ final class Scans {
             }
         }
 
-        private Payload page(Payload query, EntityMap entities) {
+        private Payload page(Payload query, PublishedState.AppliedState applied) {
             Kinds kinds = EntityMachine.in(machine).orElseThrow().kinds();
             Scan scan = (Scan) kinds.codec().decodeCommand(query.toByteArray());
             machine.requirePartitions(scan.partitions());
@@ -137,7 +136,8 @@ final class Scans {
                             scan,
                             Math.min(share, replyBytesMax),
                             replyBytesMax);
-            return Payload.wrap(kinds.codec().encodeReply(page.read(entities)));
+            EntityMap entities = (EntityMap) applied.state();
+            return Payload.wrap(kinds.codec().encodeReply(page.read(entities, applied.effects())));
         }
     }
 }

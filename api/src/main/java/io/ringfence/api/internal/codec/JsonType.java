@@ -145,7 +145,12 @@ public final class JsonType<T> {
         return mappers.absentValues(form);
     }
 
-    /** This type for commands or whole replies. */
+    /** This type for reading what {@link #whole} has written, also in an earlier release. */
+    public JsonType<T> exported() {
+        return as(MissingFields.Use.EXPORT);
+    }
+
+    /** This type for commands, whole replies or exports. */
     JsonType<T> as(MissingFields.Use use) {
         if (first || !omitsDefaults()) return this;
         MissingFields now = missing.get();

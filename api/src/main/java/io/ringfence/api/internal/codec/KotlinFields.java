@@ -87,7 +87,7 @@ record KotlinFields(JsonMappers mappers, JsonForm form, MissingFields missing) {
         String json = stored.startsWith(TypeShape.PRESET) ? stored.substring(1) : stored;
         try {
             // The default may name a field that has been retired since.
-            return mappers.current(form, missing)
+            return mappers.current(form, missing.in(Use.STORED))
                     .readerFor(type)
                     .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .readValue(json);

@@ -1,5 +1,6 @@
 package io.ringfence.api.internal.codec;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -143,7 +144,11 @@ final class KotlinInstances extends ValueInstantiator.Delegating {
         }
         boolean declared =
                 kotlin.hasDefault(property) || (property.parameter() < 0 && blank == null);
-        boolean whole = fields.missing().use() == MissingFields.Use.WHOLE_REPLY;
+        MissingFields.Use use = fields.missing().use();
+        boolean whole =
+                use == MissingFields.Use.WHOLE_REPLY
+                        || (use == MissingFields.Use.EXPORT
+                                && argument.getAnnotation(JsonInclude.class) == null);
         boolean required = KotlinFields.isRequired(property, fields.form());
         if (declared && (whole || required)) return DECLARED;
         // Such a class leaves out only what its constructor without parameters fills in.

@@ -32,13 +32,17 @@ public record LaterNames(List<Gap> gaps) {
             throw AwaitsUpgrade.ofUnknown(
                     TypeGate.unknownName(e).orElse("such a value (" + e.getMessage() + ")"), e);
         }
-        String stored = new String(json, UTF_8);
+        requireKnown(role, type, new String(json, UTF_8), value);
+        return value;
+    }
+
+    /** The check of {@link #read}, for a value that has been read from that JSON. */
+    public <T> void requireKnown(String role, JsonType<T> type, String json, T value) {
         for (Gap gap : gaps) {
-            if (gap.role().equals(role) && isMisread(gap, stored, type, value)) {
+            if (gap.role().equals(role) && isMisread(gap, json, type, value)) {
                 throw AwaitsUpgrade.ofUnknown(TypeGate.describe(gap), null);
             }
         }
-        return value;
     }
 
     private static <T> boolean isMisread(Gap gap, String stored, JsonType<T> type, T value) {

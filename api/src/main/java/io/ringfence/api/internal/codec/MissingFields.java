@@ -32,7 +32,9 @@ public record MissingFields(
         /** Its reader may have stored another default, or none. */
         COMMAND,
         /** Has all fields that its writer knows. */
-        WHOLE_REPLY
+        WHOLE_REPLY,
+        /** Has all fields that its writer knows, unless their annotations leave them out. */
+        EXPORT
     }
 
     /** The forms differ in whether an empty collection is a default worth storing. */

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,7 +42,8 @@ public final class KeyFiles {
                         + " see import.",
                 "Each key is as it was when it was read. For one state of the whole group see"
                         + " backup.",
-                "In a group of entities, export KIND [PREFIX] prints the keys and states of a kind."
+                "In a group of entities, export KIND [PREFIX] prints the states and timers of a"
+                    + " kind."
             })
     public static final class Export extends ClientCommand {
         @Parameters(
@@ -112,21 +114,20 @@ public final class KeyFiles {
                 description = "After a kind: its file (default: standard input).")
         private String entities;
 
-        @Option(names = "--replace", description = "Also replace the states of existing entities.")
-        private boolean replace;
+        @Mixin private EntityImport.Options entityOptions;
 
         private KeyWriter keys;
         private long lastProgressNanos = System.nanoTime();
 
         @Override
         public Integer call() {
-            boolean ofEntities = replace || entities != null;
+            boolean ofEntities = entityOptions.isAnyGiven() || entities != null;
             boolean mayBeKind = !file.equals(Input.STANDARD) && file.matches("[\\w-]+");
             if (!mayBeKind && ofEntities) {
                 throw new CommandFailure(Exit.USAGE, "name the kind first: import KIND [FILE]");
             }
             if (mayBeKind && isKind(ofEntities)) {
-                return new EntityImport(this, file, replace)
+                return new EntityImport(this, file, entityOptions)
                         .from(entities == null ? Input.STANDARD : entities);
             }
             if (ofEntities) throw EntityCalls.noEntities();

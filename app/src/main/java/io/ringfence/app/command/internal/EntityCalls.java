@@ -35,14 +35,31 @@ public final class EntityCalls {
 
     /** False also for a node of an earlier release, and for a proxy that hides the route. */
     public static boolean hasEntities(NodeCalls client) {
+        JsonNode body = kinds(client);
+        // The request that follows names the right that it needs.
+        return body.has("kinds") || body.has("missingRight");
+    }
+
+    /** An earlier release would take a state of any revision for one of its last. */
+    static void requireRevisions(NodeCalls client) {
+        JsonNode body = kinds(client);
+        if (body.has("kinds") && !body.has("revisions")) throw earlierRelease();
+    }
+
+    static CommandFailure earlierRelease() {
+        return new CommandFailure(
+                Exit.REJECTED,
+                "the node runs an earlier release of Ringfence, whose exports and imports have no"
+                        + " revisions, digests or timers: upgrade all nodes first");
+    }
+
+    private static JsonNode kinds(NodeCalls client) {
         HttpRequest request = client.request(PATH);
         Result result = client.outcomeOf(request);
         HttpResponse response =
                 result.response().orElseGet(() -> client.requireServed(request, result));
         if (response.status() == UNAUTHORIZED) NodeCalls.requireSuccess(response);
-        JsonNode body = Json.problem(response.body());
-        // The request that follows names the right that it needs.
-        return body.has("kinds") || body.has("missingRight");
+        return Json.problem(response.body());
     }
 
     /** For a command that only a group of entities can run. */
@@ -55,6 +72,13 @@ public final class EntityCalls {
 
     static HttpRequest request(String kind) {
         return HttpRequest.get(PATH + "/" + NodeCalls.escaped(kind));
+    }
+
+    /** The revision is that of the states which name none, or null. */
+    static HttpRequest request(String kind, Integer revision) {
+        if (revision == null) return request(kind);
+        if (revision < 1) throw new CommandFailure(Exit.USAGE, "--revision must be at least 1");
+        return request(kind + "@" + revision);
     }
 
     static String entities(long count) {

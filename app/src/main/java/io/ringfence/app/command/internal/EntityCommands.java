@@ -36,9 +36,11 @@ public final class EntityCommands {
                         "Only if the state still has this digest, which inspect entity shows.")
         private String digest;
 
-        final HttpRequest request(String method) {
+        final HttpRequest request(String method, Integer revision) {
             HttpRequest request =
-                    EntityCalls.request(kind).query("key=" + NodeCalls.escaped(key)).as(method);
+                    EntityCalls.request(kind, revision)
+                            .query("key=" + NodeCalls.escaped(key))
+                            .as(method);
             return digest == null ? request : request.query("digest=" + NodeCalls.escaped(digest));
         }
 
@@ -73,14 +75,21 @@ public final class EntityCommands {
                 description = "Read the state from this file.")
         private String file;
 
+        @Option(
+                names = "--revision",
+                paramLabel = "N",
+                description = "The revision of the state. A kind with a migration needs it.")
+        private Integer revision;
+
         @Override
         public Integer call() {
             if (state != null && file != null) {
                 throw new CommandFailure(Exit.USAGE, "give either STATE or --file");
             }
             byte[] json = state == null ? read() : state.getBytes(StandardCharsets.UTF_8);
+            EntityCalls.requireRevisions(client());
             return send(
-                    request("PUT").header("Content-Type", "application/json").body(json),
+                    request("PUT", revision).header("Content-Type", "application/json").body(json),
                     "replaced");
         }
 
@@ -102,7 +111,7 @@ public final class EntityCommands {
     public static final class Delete extends Repair {
         @Override
         public Integer call() {
-            return send(request("DELETE"), "deleted");
+            return send(request("DELETE", null), "deleted");
         }
     }
 }

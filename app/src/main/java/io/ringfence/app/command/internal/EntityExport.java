@@ -13,12 +13,13 @@ import io.ringfence.internal.client.HttpResponse;
 import io.ringfence.internal.client.Result;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 
 /** {@code export KIND}: prints the lines that the nodes have written, so that no number changes. */
 public final class EntityExport {
     /** The nodes limit a page by its bytes. */
     private static final int PAGE_ENTITIES = 100_000;
+
+    private static final JsonFactory JSON = new JsonFactory();
 
     private final ClientCommand command;
     private final EntityCalls calls;
@@ -50,9 +51,9 @@ public final class EntityExport {
 
     public int print() {
         for (byte[] page = next(pages).body(); page.length > 0; page = next(pages).body()) {
+            new String(page, StandardCharsets.UTF_8).lines().forEach(this::note);
             command.console.out().write(page, 0, page.length);
             if (command.console.isUnread()) return Exit.OK;
-            note(new String(page, StandardCharsets.UTF_8).lines().toList());
             calls.progressed(entities);
         }
         command.console
@@ -67,20 +68,18 @@ public final class EntityExport {
         return Exit.OK;
     }
 
-    private void note(List<String> lines) {
-        entities += lines.size();
+    private void note(String line) {
+        entities++;
         // Only a state that is a text also ends like this, and its quotes are escaped.
-        unreadable +=
-                lines.stream()
-                        .filter(line -> line.endsWith("\"}") && line.contains(",\"unreadable\":\""))
-                        .count();
-        try (JsonParser last = new JsonFactory().createParser(lines.get(lines.size() - 1))) {
-            last.nextToken();
-            after = "key".equals(last.nextFieldName()) ? last.nextTextValue() : null;
+        if (line.endsWith("\"}") && line.contains(",\"asStored\":true,")) unreadable++;
+        try (JsonParser json = JSON.createParser(line)) {
+            json.nextToken();
+            after = "key".equals(json.nextFieldName()) ? json.nextTextValue() : null;
+            if (after == null) throw new CommandFailure(Exit.REJECTED, "the response has no key");
+            if (!"revision".equals(json.nextFieldName())) throw EntityCalls.earlierRelease();
         } catch (IOException e) {
             throw new CommandFailure(Exit.REJECTED, "the response is not JSON: " + e.getMessage());
         }
-        if (after == null) throw new CommandFailure(Exit.REJECTED, "the response has no key");
     }
 
     private HttpResponse next(HttpRequest first) {

@@ -7,8 +7,10 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.entity.internal.EntityQuery.Scan.Form;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.EntityReply.Page;
+import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Importer;
 import io.ringfence.entity.internal.Kind;
+import io.ringfence.entity.internal.LineDigest;
 import io.ringfence.entity.internal.Repair;
 import io.ringfence.entity.internal.client.MergedPages;
 import io.ringfence.entity.internal.encoding.EntityIds;
@@ -25,8 +27,10 @@ import io.ringfence.http.internal.server.Requests;
 import io.ringfence.http.internal.server.Routes;
 import io.ringfence.protocol.Rejection;
 import java.io.ByteArrayOutputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -82,8 +86,24 @@ public final class EntityRoutes {
     }
 
     private CompletionStage<Response> kinds() {
+        Map<String, Integer> revisions = new TreeMap<>();
+        hosted.kindNames().forEach(name -> revisions.put(name, kind(name).states().last()));
         return CompletableFuture.completedFuture(
-                Json.response(200, JsonObject.with("kinds", hosted.kindNames())));
+                Json.response(
+                        200,
+                        JsonObject.with("kinds", hosted.kindNames()).and("revisions", revisions)));
+    }
+
+    /**
+     * A name such as {@code order@2} has the revision of the states that name none. It is in the
+     * path, because earlier builds ignore an unknown parameter.
+     */
+    private record Target(String kind, int revision) {
+        static Target of(String name) {
+            String[] parts = name.split("@|%40", 2);
+            if (parts.length == 1) return new Target(name, GivenState.UNNAMED);
+            return new Target(parts[0], Refusal.validated(() -> ImportFields.revision(parts[1])));
+        }
     }
 
     private Kind<?, ?, ?, ?> kind(String name) {
@@ -102,7 +122,7 @@ public final class EntityRoutes {
     }
 
     private CompletionStage<Response> export(Request request, String kind) {
-        Form form = flag(request, "keys") ? Form.KEYS : Form.LINES;
+        Form form = flag(request, "keys") ? Form.KEYS : Form.EXPORT;
         return Outcomes.toResponse(
                 new MergedPages(kind(kind).name(), group, () -> false)
                         .read(
@@ -131,11 +151,13 @@ public final class EntityRoutes {
         return Response.of(200, "application/x-ndjson", lines.toByteArray());
     }
 
-    private CompletionStage<Response> replace(Request request, String kind) {
-        String id = id(request, kind);
+    private CompletionStage<Response> replace(Request request, String name) {
+        Target target = Target.of(name);
+        String id = id(request, target.kind());
         String digest = digest(request);
         return request.body(BODY, Requests.timeout(request, settings))
-                .thenApply(body -> state(body.toByteArray()))
+                .thenApply(
+                        body -> new GivenState(state(body.toByteArray()), target.revision(), false))
                 .thenCompose(
                         state ->
                                 submit(request, "replaces", new Repair.Replace(id, state, digest)));
@@ -161,9 +183,11 @@ public final class EntityRoutes {
     /** An empty parameter, as from a script's unset variable, must not remove the guard. */
     private static String digest(Request request) {
         Optional<String> digest = request.query("digest");
-        if (digest.isEmpty() || digest.get().matches("[0-9a-f]{16}")) return digest.orElse("");
-        throw Refusal.badRequest(
-                "the digest must be the 16 characters that ringfence inspect entity shows");
+        if (digest.isEmpty()) return "";
+        String form = "the 16 characters that ringfence inspect entity shows, or that of an export";
+        return LineDigest.parse(digest.get())
+                .orElseThrow(() -> Refusal.badRequest("the digest must be " + form))
+                .state();
     }
 
     private CompletionStage<Response> submit(Request request, String verb, Repair repair) {
@@ -176,7 +200,7 @@ public final class EntityRoutes {
                                 JsonObject.with("entity", repair.id())
                                         .and(
                                                 "changed",
-                                                ((EntityReply.Repaired) done.result()).changed())
+                                                done.result() == EntityReply.Repaired.CHANGED)
                                         .and("epoch", done.at().epoch().value())
                                         .and("index", done.at().index().value())));
     }
@@ -194,17 +218,21 @@ public final class EntityRoutes {
     }
 
     private CompletionStage<Response> importLines(Request request, String name) {
-        Kind<?, ?, ?, ?> kind = kind(name);
-        boolean replaces = flag(request, "replace");
+        Target target = Target.of(name);
+        boolean forces = flag(request, "force");
+        boolean replaces = flag(request, "replace") || forces;
+        var options =
+                new ImportFields.Options(kind(target.kind()), target.revision(), replaces, forces);
         Deadline deadline = Deadline.after(Requests.timeout(request, settings));
         Map<String, String> metadata = showsEntries() ? metadata(request) : Map.of();
         request.caller()
                 .audit(
                         (replaces ? "imports and replaces" : "imports")
                                 + " entities of the kind "
-                                + name);
+                                + target.kind()
+                                + (forces ? " regardless of their digests" : ""));
         return request.body(BODY, deadline.left())
-                .thenApply(body -> new ImportLines(kind, replaces, body.toByteArray()))
+                .thenApply(body -> new ImportLines(options, body.toByteArray()))
                 .thenCompose(
                         lines ->
                                 inTurn(
@@ -226,15 +254,20 @@ public final class EntityRoutes {
                 .whenComplete((response, failure) -> batches.release());
     }
 
-    /** A problem has the counts too, and concerns the line after those that are done. */
+    /**
+     * A problem has the counts too, and concerns the line after those that are done. Skipped lines
+     * come before any other problem, so that no sender retries without a look at them.
+     */
     private static Response imported(ImportLines lines, Importer.Result result) {
         JsonObject counts =
                 JsonObject.with("lines", lines.linesDone(result.done()))
                         .and("imported", result.changed())
-                        .and("unchanged", result.done() - result.changed());
+                        .and(
+                                "unchanged",
+                                result.done() - result.changed() - result.skipped().size());
         Optional<Problem> problem =
-                result.failure()
-                        .map(Problem::of)
+                skipped(lines, result.skipped())
+                        .or(() -> result.failure().map(Problem::of))
                         .or(() -> lines.problemAfter(result.done()).map(Problem::badRequest));
         if (problem.isEmpty()) return Json.response(200, counts);
         Problem counted = problem.get();
@@ -242,5 +275,22 @@ public final class EntityRoutes {
             counted = counted.with(count.getKey(), count.getValue());
         }
         return counted.response();
+    }
+
+    private static Optional<Problem> skipped(ImportLines lines, List<Importer.Skipped> skipped) {
+        if (skipped.isEmpty()) return Optional.empty();
+        List<JsonObject> items =
+                skipped.stream()
+                        .map(
+                                each ->
+                                        JsonObject.with("line", lines.linesDone(each.before()) + 1)
+                                                .and("key", EntityIds.key(each.id()))
+                                                .and("exists", each.exists()))
+                        .toList();
+        String detail =
+                ("%d of the lines so far are skipped, because their entities have changed or gone"
+                                + " since the export. The first is that of %s")
+                        .formatted(skipped.size(), Json.text(skipped.get(0).id()));
+        return Optional.of(Problem.rejected(409, detail).with("skipped", items));
     }
 }

@@ -4,10 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ringfence.api.internal.codec.JsonSource;
-import io.ringfence.api.internal.values.ValueText;
-import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
-import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.http.Utf8;
 import java.io.IOException;
 import java.io.StringReader;
@@ -24,10 +21,7 @@ import java.util.Optional;
  * it is imported. A line is parsed only when its turn comes. Not thread-safe.
  */
 final class ImportLines implements Iterator<Repair.Import> {
-    private static final String FORM = "{\"key\":\"17\",\"state\":{...}}";
-
-    private final Kind<?, ?, ?, ?> kind;
-    private final boolean replaces;
+    private final ImportFields.Options options;
     private final byte[] body;
 
     /** For each command so far, how many lines are before its own. */
@@ -38,9 +32,8 @@ final class ImportLines implements Iterator<Repair.Import> {
     private Repair.Import next;
     private Optional<String> problem = Optional.empty();
 
-    ImportLines(Kind<?, ?, ?, ?> kind, boolean replaces, byte[] body) {
-        this.kind = kind;
-        this.replaces = replaces;
+    ImportLines(ImportFields.Options options, byte[] body) {
+        this.options = options;
         this.body = body;
     }
 
@@ -97,44 +90,25 @@ final class ImportLines implements Iterator<Repair.Import> {
     private Repair.Import command(String line) {
         try (JsonParser json = JsonSource.parser(new StringReader(line))) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw malformed("it is not an object");
+                throw ImportFields.malformed("it is not an object");
             }
-            String key = null;
-            String state = null;
+            ImportFields fields = new ImportFields(options);
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String field = json.currentName();
                 json.nextToken();
-                switch (field) {
-                    case "key" -> key = key(json);
-                    case "state" -> state = source(json);
-                    case "unreadable" ->
-                            throw new IllegalArgumentException(
-                                    "its state was unreadable when it was exported: correct the"
-                                            + " state, and remove the field unreadable");
-                    default -> throw malformed("it has the field " + ValueText.of(field));
-                }
+                fields.read(field, json);
             }
-            if (json.nextToken() != null) throw malformed("it has more than one object");
-            if (key == null || state == null) {
-                throw malformed("it has no " + (key == null ? "key" : "state"));
+            if (json.nextToken() != null) {
+                throw ImportFields.malformed("it has more than one object");
             }
-            kind.states().parse(state);
-            return new Repair.Import(EntityIds.of(kind.name(), key), state, replaces);
+            return fields.command();
         } catch (IOException e) {
             throw notJson(e);
         }
     }
 
-    /** Databases export an id as a number. */
-    private static String key(JsonParser json) throws IOException {
-        if (json.hasToken(JsonToken.VALUE_STRING) || json.hasToken(JsonToken.VALUE_NUMBER_INT)) {
-            return json.getText();
-        }
-        throw malformed("its key is not a text");
-    }
-
     /** The current value as it was written, so that no number is rounded. */
-    private static String source(JsonParser json) throws IOException {
+    static String source(JsonParser json) throws IOException {
         return new String(JsonSource.value(json), StandardCharsets.UTF_8);
     }
 
@@ -158,9 +132,5 @@ final class ImportLines implements Iterator<Repair.Import> {
                         ? JsonSource.problem(json)
                         : e.getMessage(),
                 e);
-    }
-
-    private static IllegalArgumentException malformed(String why) {
-        return new IllegalArgumentException(why + ". Each line must be like " + FORM);
     }
 }
