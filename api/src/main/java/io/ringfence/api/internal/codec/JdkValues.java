@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
@@ -59,6 +60,10 @@ final class JdkValues extends SimpleModule {
         addText(ZoneOffset.class, ZoneOffset::getId, ZoneOffset::of);
         addKeySerializer(Double.class, new KeyWriter<>(key -> NumberOutput.toString(key, true)));
         addKeySerializer(Float.class, new KeyWriter<>(key -> NumberOutput.toString(key, true)));
+    }
+
+    static boolean isReader(JsonDeserializer<?> reader) {
+        return reader instanceof TextReader;
     }
 
     private <T> void addText(Class<T> type, Function<T, String> write, Function<String, T> read) {

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +27,8 @@ public final class JsonMappers {
     private enum Purpose {
         FIRST,
         READING_FIRST,
-        CURRENT
+        CURRENT,
+        EXACT
     }
 
     private record Key(Purpose purpose, JsonForm form, MissingFields missing) {}
@@ -52,6 +54,11 @@ public final class JsonMappers {
 
     JsonMapper current(JsonForm form, MissingFields missing) {
         return built.computeIfAbsent(new Key(Purpose.CURRENT, form, missing), this::build);
+    }
+
+    /** Reads an operator's JSON. */
+    JsonMapper exact(JsonForm form, MissingFields missing) {
+        return built.computeIfAbsent(new Key(Purpose.EXACT, form, missing), this::build);
     }
 
     AbsentValues absentValues(JsonForm form) {
@@ -85,6 +92,13 @@ public final class JsonMappers {
         JsonMapper mapper = new JsonMapper(unlimited());
         mapper.setSerializerProvider(new DeclaredContents());
         mapper.getSerializerProvider().setNullKeySerializer(new NullKeys.Writer());
+        if (key.purpose() == Purpose.EXACT) {
+            // A modifier that is added earlier runs later, and so sees the readers of this package.
+            mapper.registerModule(
+                    new SimpleModule("ringfence-exact-values")
+                            .setDeserializerModifier(
+                                    new ExactValues(() -> current(key.form(), key.missing()))));
+        }
         return new JsonMapper.Builder(mapper)
                 .annotationIntrospector(new CurrentAnnotations())
                 .addModule(new JdkValues())

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.Reader;
+import java.io.StringReader;
 import java.lang.reflect.Type;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -52,6 +53,7 @@ public final class JsonType<T> {
     // Created on first use; two threads may each create one.
     private volatile Cached<TypedWriter> writer;
     private volatile Cached<ObjectReader> reader;
+    private volatile Cached<ObjectReader> exactReader;
     private volatile Cached<JsonType<T>> used;
     private volatile Boolean ofKotlin;
     private volatile FlatRecords flat;
@@ -318,10 +320,26 @@ public final class JsonType<T> {
         return read(asDeclared(bytes), null);
     }
 
-    /** Like {@link #read(byte[])} for what a person has written, so it cuts off no fraction. */
+    /** Like {@link #read(byte[])} for an operator's JSON, in which no value is coerced. */
     public T readExactly(String json) {
-        return read(
-                json.getBytes(StandardCharsets.UTF_8), DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+        MissingFields now = missing.get();
+        Cached<ObjectReader> known = exactReader;
+        if (!isFor(known, now)) {
+            JsonMapper mapper = mappers.exact(form, now);
+            known = new Cached<>(now, mapper.readerFor(rebuilt(declared, mapper.getTypeFactory())));
+            exactReader = known;
+        }
+        ObjectReader by = known.value();
+        return parsed(
+                () -> {
+                    try {
+                        return RawSurrogates.isNeededFor(json)
+                                ? by.readValue(new RawSurrogates(new StringReader(json)))
+                                : by.readValue(json);
+                    } catch (JsonProcessingException e) {
+                        throw new IllegalArgumentException(Mismatches.describe(e) + path(e), e);
+                    }
+                });
     }
 
     /** Like {@link #read(byte[])}, but skips the fields that only a later release knows. */

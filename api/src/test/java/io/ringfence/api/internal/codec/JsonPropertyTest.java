@@ -2,6 +2,7 @@ package io.ringfence.api.internal.codec;
 
 import static io.ringfence.api.internal.codec.Samples.bytes;
 import static io.ringfence.api.internal.codec.Samples.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -60,6 +61,9 @@ class JsonPropertyTest {
         Object read = type.read(bytes);
         assertSame(value, read);
         assertThat(text(type.write(read))).isEqualTo(text(bytes));
+        if (drawn.supported()) {
+            assertSame(value, type.readExactly(new String(type.whole().write(value), UTF_8)));
+        }
         JsonSnapshots<Object> snapshots = new JsonSnapshots<>(type);
         snapshots.verify(value, snapshots.encode(value));
         if (drawn.supported()) isReadAsByEarlierBuilds(type.in(JsonFormat.FIRST), type, value);
