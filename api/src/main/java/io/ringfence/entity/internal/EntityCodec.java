@@ -3,6 +3,8 @@ package io.ringfence.entity.internal;
 import io.ringfence.api.EventCodec;
 import io.ringfence.api.JsonCodec;
 import io.ringfence.api.internal.MachineOfKinds;
+import io.ringfence.api.internal.codec.JsonSource;
+import io.ringfence.entity.internal.encoding.Deflated;
 import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.protocol.Payload;
 import java.nio.ByteBuffer;
@@ -23,6 +25,11 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     private static final String QUERY = "@";
     private static final String AWAITED = "await:";
     private static final String REPAIR = "import or repair";
+    private static final String LARGE_REPAIR = "large import or repair";
+
+    /** Exported JSON has all blank fields, so it can exceed a command although its state fits. */
+    private static final int PLAIN_REPAIR_BYTES_MAX = 64 << 10;
+
     private static final EventCodec<EntityQuery> QUERIES = JsonCodec.events(EntityQuery.class);
     private static final byte[] STATE = {'S'};
     private static final byte[] DELETED = {'D'};
@@ -42,7 +49,12 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     @Override
     public byte[] encodeCommand(Object command) {
         if (command instanceof EntityQuery query) return object(QUERY, QUERIES.encode(query));
-        if (command instanceof Repair repair) return object(REPAIR, repair.bytes());
+        if (command instanceof Repair repair) {
+            byte[] bytes = repair.bytes();
+            return bytes.length <= PLAIN_REPAIR_BYTES_MAX
+                    ? object(REPAIR, bytes)
+                    : object(LARGE_REPAIR, Deflated.of(bytes));
+        }
         if (command instanceof Awaited awaited) {
             Kind<?, ?, ?, ?> kind = kinds.taking(awaited.value());
             return object(AWAITED + kind.name(), kind.encodeCommand(awaited.value()));
@@ -55,6 +67,9 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
     public Object decodeCommand(byte[] bytes) {
         Field field = field(Addressed.of(bytes).map(Addressed::command).orElse(bytes));
         if (field.name().equals(REPAIR)) return Repair.of(field.json());
+        if (field.name().equals(LARGE_REPAIR)) {
+            return Repair.of(Deflated.restore(field.json(), 2 * JsonSource.BYTES_MAX));
+        }
         if (field.name().startsWith(AWAITED)) {
             String kind = field.name().substring(AWAITED.length());
             return new Awaited(kinds.named(kind).decodeCommand(field.json()));

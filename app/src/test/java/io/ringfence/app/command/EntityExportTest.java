@@ -51,12 +51,14 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scans, exports, imports and repairs, in three partitions on three nodes without an inspector. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EntityExportTest {
     private static final Group<?, ?, ?> SHOP =
-            Group.of("shop", new Stock(), new Invoice())
+            Group.of("shop", new Stock(), new Invoice(), new Basket())
                     .withPartitions(3)
                     .withVoters("r1", "r2", "r3");
     private static final String ADMIN = "admin-0123456789abcdef";
@@ -107,6 +109,47 @@ class EntityExportTest {
         @Override
         public State apply(State state, State event) {
             return event;
+        }
+    }
+
+    static final class Basket implements Entity<List<Basket.Item>, Basket.Fill, Integer, Boolean> {
+        enum Status {
+            OPEN,
+            PAID
+        }
+
+        record Item(
+                int number,
+                long discountInCents,
+                long shippingInCents,
+                boolean giftWrapped,
+                Status status) {}
+
+        record Fill(int items) {}
+
+        @Override
+        public String name() {
+            return "basket";
+        }
+
+        @Override
+        public String key(Fill command) {
+            return "of-" + command.items();
+        }
+
+        @Override
+        public List<Item> empty() {
+            return List.of();
+        }
+
+        @Override
+        public Decision<Integer, Boolean> decide(List<Item> state, Context context, Fill command) {
+            return Decision.persist(command.items(), true);
+        }
+
+        @Override
+        public List<Item> apply(List<Item> state, Integer items) {
+            return IntStream.range(0, items).mapToObj(i -> new Item(i, 0, 0, false, null)).toList();
         }
     }
 
@@ -350,6 +393,40 @@ class EntityExportTest {
                 .allSatisfy((key, state) -> assertThat(state.customer()).isEqualTo("é"));
     }
 
+    /** With all fields, the smaller basket exceeds a command, and the larger one also a reply. */
+    @ParameterizedTest
+    @ValueSource(ints = {3_000, 13_000})
+    void aLineOfManyBlankFieldsIsImportedAgain(int items) throws IOException {
+        var baskets = HOSTS.get(0).entities(Basket.class);
+        done(baskets.submit(new Basket.Fill(items), TIMEOUT));
+
+        String exported = run("export", "basket", "of-" + items);
+        assertThat(run("import", "basket", file(exported.replace("\"of-", "\"copy-"))))
+                .isEqualTo("imported 1 entity");
+
+        assertThat(done(baskets.state("copy-" + items, TIMEOUT)))
+                .isEqualTo(new Basket().apply(List.of(), items));
+    }
+
+    @Test
+    void noValueOfAnOperatorIsCoerced() throws IOException {
+        String line = "{\"key\":\"exact\",\"state\":[%s]}";
+        run("import", "basket", file(line.formatted("{\"number\":1200.0,\"status\":\"PAID\"}")));
+
+        assertThat(
+                        failure(
+                                2,
+                                "import",
+                                "basket",
+                                file(line.formatted("{\"status\":0}")),
+                                "--replace"))
+                .contains("line 1", "0 is not one of [OPEN, PAID] (at 0 → \"status\")");
+        assertThat(failure(1, "entity", "replace", "basket", "exact", "[{\"number\":null}]"))
+                .contains("null is not an integer");
+        assertThat(done(HOSTS.get(0).entities(Basket.class).state("exact", TIMEOUT)))
+                .containsExactly(new Basket.Item(1200, 0, 0, false, Basket.Status.PAID));
+    }
+
     @Test
     void anArrayIsImportedWithEveryDigit() throws IOException {
         String first =
@@ -406,7 +483,7 @@ class EntityExportTest {
                                 file(line("b/2", "é").getBytes(StandardCharsets.ISO_8859_1))))
                 .contains("line 1", "not UTF-8");
         assertThat(failure(1, "import", "invoice", file(line("b/2", "x".repeat(300_000)))))
-                .contains("line 1", "at most");
+                .contains("line 1", "too large", "The limit is 262144 bytes");
         assertThat(failure(2, "import", "invoice", file("", line("b/2", "x".repeat(2 << 20)))))
                 .contains("line 2", "has more than 1,048,576 bytes");
         assertThat(done(invoices.scan("b/", "", 9, TIMEOUT))).containsOnlyKeys("b/1");
@@ -416,8 +493,9 @@ class EntityExportTest {
     void mistakenCommandsSayWhatToDo() throws IOException {
         assertThat(failure(2, "export")).contains("export KIND");
         assertThat(failure(2, "import", file(line("a", "b")))).contains("import KIND");
-        assertThat(failure(1, "export", "cart")).contains("one of invoice, stock");
-        assertThat(failure(1, "import", "cart", file(""))).contains("one of invoice, stock");
+        assertThat(failure(1, "export", "cart")).contains("one of basket, invoice, stock");
+        assertThat(failure(1, "import", "cart", file("")))
+                .contains("one of basket, invoice, stock");
         assertThat(failure(1, "entity", "delete", "invoice", "first", "--digest", ""))
                 .contains("16 characters");
     }

@@ -20,8 +20,9 @@ public record ExportLine(Kind<?, ?, ?, ?> kind, EntityRange.Item entity) {
      * Calls the user's constructors.
      *
      * @param effects has the times of the timers in the heap
+     * @param bytesMax a line that would be longer has the state as stored, without its blank fields
      */
-    public byte[] bytes(PendingEffects effects) {
+    public byte[] bytes(PendingEffects effects, int bytesMax) {
         SortedMap<String, Long> timers = timers(effects);
         int last = kind.states().last();
         if (entity.state().length == 0) return Frames.bytes(start(last, "", timers) + "}");
@@ -31,7 +32,10 @@ public record ExportLine(Kind<?, ?, ?, ?> kind, EntityRange.Item entity) {
             return unreadable(start(stored, "", timers), whole.json(), whole.unreadable().get());
         }
         String start = start(last, stored == last ? "" : whole.json(), timers);
-        return Frames.bytes(start + state(whole.json()) + "}");
+        byte[] line = Frames.bytes(start + state(whole.json()) + "}");
+        if (line.length <= bytesMax) return line;
+        String json = Frames.text(RevisedJson.of(entity.state()).json());
+        return Frames.bytes(asStored(start(stored, "", timers), json) + "}");
     }
 
     /** For an entity whose line is too long. */
@@ -77,13 +81,11 @@ public record ExportLine(Kind<?, ?, ?, ?> kind, EntityRange.Item entity) {
 
     /** The field {@code asStored} remains when an operator removes {@code unreadable}. */
     private static byte[] unreadable(String start, String json, String why) {
-        return Frames.bytes(
-                start
-                        + ",\"asStored\":true"
-                        + state(json)
-                        + ",\"unreadable\":"
-                        + quoted(why)
-                        + "}");
+        return Frames.bytes(asStored(start, json) + ",\"unreadable\":" + quoted(why) + "}");
+    }
+
+    private static String asStored(String start, String json) {
+        return start + ",\"asStored\":true" + state(json);
     }
 
     /** Only a raw value of the user's serializer can contain a line break, and only as space. */

@@ -1,5 +1,6 @@
 package io.ringfence.entity.internal;
 
+import io.ringfence.api.internal.codec.JsonSource;
 import io.ringfence.entity.internal.EntityQuery.Scan;
 import io.ringfence.entity.internal.EntityReply.Page;
 import io.ringfence.entity.internal.encoding.EntityIds;
@@ -30,7 +31,7 @@ public record ScanPage(Kind<?, ?, ?, ?> kind, Scan scan, int bytesMax, int reply
         long bytes = 0;
         for (EntityRange.Item stored : range.items()) {
             int keyBytes = ITEM_BYTES + Frames.bytes(stored.key()).length;
-            byte[] value = value(stored, effects);
+            byte[] value = value(stored, effects, replyBytesMax - keyBytes);
             if (keyBytes + value.length > replyBytesMax) {
                 value = tooLarge(stored, value.length);
             }
@@ -41,11 +42,13 @@ public record ScanPage(Kind<?, ?, ?, ?> kind, Scan scan, int bytesMax, int reply
         return new Page(items, range.more());
     }
 
-    private byte[] value(EntityRange.Item stored, PendingEffects effects) {
+    private byte[] value(EntityRange.Item stored, PendingEffects effects, int room) {
         return switch (scan.form()) {
             case KEYS -> Frames.NONE;
             case STATES -> forClient(id(stored.key()), stored.state());
-            case LINES, EXPORT -> new ExportLine(kind, stored).bytes(effects);
+            case LINES, EXPORT ->
+                    new ExportLine(kind, stored)
+                            .bytes(effects, Math.min(room, JsonSource.BYTES_MAX));
         };
     }
 

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Rewrites the times and intervals that PostgreSQL prints by default in ISO 8601. */
-final class PostgresTimes {
+public final class PostgresTimes {
     private static final Set<Class<?>> WITH_OFFSET =
             Set.of(Instant.class, OffsetDateTime.class, ZonedDateTime.class, OffsetTime.class);
     private static final Pattern SPACE = Pattern.compile("(?<=\\d) (?=\\d\\d:)");
@@ -25,7 +25,7 @@ final class PostgresTimes {
     private PostgresTimes() {}
 
     /** Any other text, and a text for any other type, stays as it is. */
-    static String iso(Class<?> type, String text) {
+    public static String iso(Class<?> type, String text) {
         if (type == Duration.class || type == Period.class) return interval(type, text);
         if (type != LocalDateTime.class && !WITH_OFFSET.contains(type)) return text;
         return OFFSET_IN_HOURS.matcher(SPACE.matcher(text).replaceFirst("T")).replaceFirst("$0:00");

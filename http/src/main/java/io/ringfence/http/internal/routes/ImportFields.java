@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ringfence.api.Effects;
 import io.ringfence.api.internal.DecisionEffects;
+import io.ringfence.api.internal.codec.PostgresTimes;
 import io.ringfence.api.internal.values.ValueText;
 import io.ringfence.entity.internal.GivenState;
 import io.ringfence.entity.internal.Kind;
@@ -108,7 +109,8 @@ final class ImportFields {
             String name = json.currentName();
             json.nextToken();
             try {
-                timers.put(name, DecisionEffects.millis(Instant.parse(json.getText())));
+                Instant time = Instant.parse(PostgresTimes.iso(Instant.class, json.getText()));
+                timers.put(name, DecisionEffects.millis(time));
             } catch (DateTimeParseException e) {
                 throw new IllegalArgumentException(
                         "the timer " + ValueText.of(name) + " has no time like " + TIME, e);
