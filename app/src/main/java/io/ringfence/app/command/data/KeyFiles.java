@@ -43,7 +43,7 @@ public final class KeyFiles {
                 "Each key is as it was when it was read. For one state of the whole group see"
                         + " backup.",
                 "In a group of entities, export KIND [PREFIX] prints the states and timers of a"
-                    + " kind."
+                        + " kind."
             })
     public static final class Export extends ClientCommand {
         @Parameters(
@@ -92,6 +92,7 @@ public final class KeyFiles {
             description = {
                 "Stores keys with their values, from a line of JSON each, as export prints them:",
                 "  {\"key\":\"a\",\"value\":\"text\"}   {\"key\":\"b\",\"valueBase64\":\"/w==\"}",
+                "The file may also be a JSON array of such objects.",
                 "Existing keys are overwritten. The command can be repeated after a failure.",
                 "In a group of entities, import KIND [FILE] creates entities, with an admin token:",
                 "  {\"key\":\"17\",\"state\":{\"status\":\"OPEN\"}}"
