@@ -33,8 +33,10 @@ import io.ringfence.internal.inspect.Timeline;
 import io.ringfence.internal.metrics.Traces;
 import io.ringfence.internal.partition.NodePartitions;
 import io.ringfence.internal.partition.RunningReplica;
+import io.ringfence.internal.table.ReleaseCode;
 import io.ringfence.internal.table.ReplicaTable;
 import io.ringfence.internal.table.TableDefinition;
+import io.ringfence.internal.table.TableRelease;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
@@ -368,18 +370,21 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      */
     public Registration addTable(StateTable<?> added) {
         TableDefinition<?> definition = added.definition();
-        definition.kindOf(group.name(), EntityMachine.in(group.machine()));
+        var kind = definition.kindOf(group.name(), EntityMachine.in(group.machine()));
         if (tables.stream().anyMatch(each -> each.name().equals(added.name()))) {
             throw new IllegalArgumentException(
                     "there is a table " + added.name() + " already: each needs another name");
         }
+        String code = ReleaseCode.of(kind.entity().getClass());
         Registration running =
                 table.addHandler(
                         GroupEffects.TABLE + added.name(),
                         handle -> {
                             NodePartitions<C, R> node = current.orElseThrow();
                             if (HostSetup.isTrial(node.host().system())) return () -> {};
-                            return node.onEachReplica(replica -> follow(definition, replica));
+                            var release = new TableRelease(code, node::isRollingOut);
+                            return node.onEachReplica(
+                                    replica -> follow(definition, release, replica));
                         });
         tables.add(added);
         return () -> {
@@ -388,7 +393,8 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
         };
     }
 
-    private <S> Registration follow(TableDefinition<S> definition, RunningReplica<C, R> replica) {
+    private <S> Registration follow(
+            TableDefinition<S> definition, TableRelease release, RunningReplica<C, R> replica) {
         GroupContext shared = replica.shared();
         int number = Integer.parseInt(shared.group().substring(group.name().length() + 1));
         return ReplicaTable.start(
@@ -396,7 +402,8 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
                 replica.requester(),
                 new Partition(number, count()),
                 definition,
-                definition.kindOf(group.name(), EntityMachine.in(replica.machine())));
+                definition.kindOf(group.name(), EntityMachine.in(replica.machine())),
+                release);
     }
 
     /**

@@ -139,12 +139,6 @@ public final class Kind<S, C, E, R> {
         return wholeEvents.encode(event(json));
     }
 
-    /** Differs between two releases if their {@link WholeState} of a stored state may differ. */
-    public String layout() {
-        List<JsonType<?>> all = types.revisionsOf(ReleaseTypes.STATE);
-        return name + " " + all.size() + " " + ReleaseTypes.shapeOf(all.get(all.size() - 1)).id();
-    }
-
     /**
      * Decodes a stored state. Even the empty state is a new copy, so that a change in place cannot
      * reach another entity.

@@ -183,10 +183,23 @@ public final class Revisions<S> {
         }
     }
 
+    /** Decodes a stored state as the class of that revision, which is not before its own. */
+    public Object upTo(int revision, String id, RevisedJson state) {
+        Object stored = decode(id, state);
+        if (state.revision() <= revision) return converted(id, stored, state.revision(), revision);
+        throw new IllegalArgumentException(
+                "the entity " + id + " has revision " + state.revision() + ", which is not active");
+    }
+
+    /** Converts a value of that revision to the kind's own class. */
     @SuppressWarnings("unchecked") // the last revision has the kind's class
-    private S migrated(String id, int revision, Object stored) {
+    public S migrated(String id, int revision, Object stored) {
+        return (S) converted(id, stored, revision, last());
+    }
+
+    private Object converted(String id, Object stored, int from, int to) {
         Object state = stored;
-        for (int next = revision + 1; next <= last(); next++) {
+        for (int next = from + 1; next <= to; next++) {
             try {
                 state =
                         requireNonNull(
@@ -197,7 +210,7 @@ public final class Revisions<S> {
                         e);
             }
         }
-        return (S) state;
+        return state;
     }
 
     /** Throws {@link AwaitsUpgrade} unless the state is read back from that revision. */

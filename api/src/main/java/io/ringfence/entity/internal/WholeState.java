@@ -5,7 +5,7 @@ import io.ringfence.entity.internal.encoding.Frames;
 import java.util.Optional;
 
 /**
- * A stored state as exports and tables show it: migrated to this release's class, with all fields.
+ * A stored state as exports show it: migrated to this release's class, with all fields.
  *
  * @param json the stored JSON if the state is unreadable
  * @param value empty if the state is unreadable

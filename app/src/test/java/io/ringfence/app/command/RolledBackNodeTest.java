@@ -339,7 +339,8 @@ class RolledBackNodeTest {
         assertThat(run("status")).doesNotContain("Rolled back", "held", "dead letter");
         assertThat(run("inspect", "entities", "card")).contains("too old", "\"last\":\"other\"");
 
-        // A table that is up to date has the migrated states, also of idle entities.
+        // A table that is up to date after the activation has migrated also the idle entities.
+        await(() -> assertThat(migratedRows()).isNotEqualTo("0"));
         await(() -> assertThat(run("outbox", "list")).contains("cards of cards-0: up to date"));
         assertThat(text("SELECT count(*) FROM cards WHERE state = '{\"last\": \"new\"}'"))
                 .isEqualTo(String.valueOf(UNREADABLE));
@@ -399,6 +400,14 @@ class RolledBackNodeTest {
 
     private static String report() throws SQLException {
         return text("SELECT string_agg(line, ' ' ORDER BY n) FROM report");
+    }
+
+    private static String migratedRows() {
+        try {
+            return text("SELECT count(*) FROM cards WHERE revision = 2");
+        } catch (SQLException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static String text(String query) throws SQLException {

@@ -88,10 +88,11 @@ function historyRow(h) {
     : h.timer === undefined ? h.commandType ?? "not recorded" : "timer " + h.timer;
   const events = h.rejection !== undefined ? el("td", { class: "bad" }, "Rejected: " + h.rejection)
     : h.events === null ? el("td", { class: "quiet" }, "not recorded") : cell(...[h.events].flat());
+  const revisions = h.beforeRevision > 1 || h.afterRevision > 1 ? ["beforeRevision", "afterRevision"] : [];
   return row([when, el("td", { class: h.timer ? null : "nowrap" }, what, el("small", {}, "entry " + h.id)),
     events, state(h.before), state(h.after)],
     [...(h.gap ? [warn("Decisions of this entity are missing between these two states.")] : []),
-      ...notes(h, ["metadata"])]);
+      ...notes(h, [...revisions, "metadata"])]);
 }
 
 const HELD = "messages.held";

@@ -2,6 +2,7 @@ package io.ringfence.multijvm.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringfence.multijvm.harness.Await;
 import io.ringfence.multijvm.harness.Report;
 import io.ringfence.multijvm.harness.TestCluster;
 import io.ringfence.multijvm.harness.load.Workers;
@@ -321,6 +322,10 @@ class StateTableIT {
             nodes.start(node);
             nodes.awaitServing();
         }
+        Await.until(
+                "the activation has reached each partition",
+                TestCluster.FORMING,
+                () -> database.count("memos WHERE revision = 1") == 0);
         check();
         String unmigrated =
                 "(state->'twice')::bigint IS DISTINCT FROM 2 * (state->'version')::bigint";

@@ -99,6 +99,10 @@ public final class GroupTypes {
         return new GroupTypes(program, release, release, Optional.of(activated));
     }
 
+    public ReleaseTypes release() {
+        return release;
+    }
+
     /** The state machine version of this release. */
     public int version() {
         return program.version();

@@ -184,6 +184,14 @@ public final class NodePartitions<C, R> {
                 .toList();
     }
 
+    /** Whether a node that is up reports another version, data format or shape. */
+    public boolean isRollingOut() {
+        PartitionsView now = view();
+        return now.up().stream()
+                .flatMap(node -> now.report(node).stream())
+                .anyMatch(report -> !release.equals(report.release()));
+    }
+
     /** Roles are reported at once, and figures that change with each write once a second. */
     private void report() {
         List<NodeReport.Replica> all = replicas.report();

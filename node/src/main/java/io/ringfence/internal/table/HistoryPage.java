@@ -46,7 +46,7 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
             """
             SELECT id, key IS NULL AS keyless, entry, time, command, timer, rejection, gap,
               metadata::text, metadata ->> 'since' AS since, left(events::text, %2$s) AS events,
-              left(before::text, %2$s) AS before, left(after::text, %2$s) AS after
+              left(before::text, %2$s) AS before, left(after::text, %2$s) AS after, %4$s
             FROM ((SELECT * FROM %1$s WHERE key = ? AND id <= ? ORDER BY id DESC LIMIT %3$s)
                   UNION ALL
                   (SELECT * FROM %1$s WHERE key IS NULL AND id <= ?
@@ -78,7 +78,12 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
             throws SQLException {
         // Read first, so that the rows have at least that entry.
         Optional<EntryId> at = TablePositions.reached(sql, table, id);
-        String query = SELECT.formatted(table.decisions(), VALUE_CHARS_MAX + 1, rowsMax + 1);
+        String revisions =
+                HistoryRows.hasRevisions(sql, table)
+                        ? "before_revision, after_revision"
+                        : "NULL::integer AS before_revision, NULL::integer AS after_revision";
+        String query =
+                SELECT.formatted(table.decisions(), VALUE_CHARS_MAX + 1, rowsMax + 1, revisions);
         try (PreparedStatement statement = sql.prepareStatement(query)) {
             statement.setString(1, SqlText.key(EntityIds.key(id)));
             statement.setLong(2, from);
@@ -125,6 +130,10 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
         if (!metadata.equals("{}")) json.set("metadata", value(metadata));
         for (String column : List.of("events", "before", "after")) {
             json.set(column, value(row.getString(column)));
+        }
+        for (String state : List.of("before", "after")) {
+            Integer revision = row.getObject(state + "_revision", Integer.class);
+            if (revision != null) json.put(state + "Revision", revision);
         }
         return json;
     }

@@ -24,17 +24,26 @@ final class HistoryRows {
               id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, key text COLLATE "C",
               entry text NOT NULL, time timestamptz NOT NULL, command text, timer text,
               metadata jsonb NOT NULL, events jsonb, rejection text, before jsonb, after jsonb,
-              gap boolean NOT NULL)
+              gap boolean NOT NULL, before_revision integer, after_revision integer)
+            """;
+
+    private static final String ADD_REVISIONS =
+            """
+            ALTER TABLE %s ADD IF NOT EXISTS before_revision integer,
+              ADD IF NOT EXISTS after_revision integer
             """;
 
     private static final String INSERT =
             """
             INSERT INTO %s
-              (key, entry, time, command, timer, metadata, events, rejection, before, after, gap)
+              (key, entry, time, command, timer, metadata, events, rejection, before, after, gap,
+               before_revision, after_revision)
             SELECT key, entry, time::timestamptz, command, timer, metadata::jsonb, events::jsonb,
-              rejection, before::jsonb, after::jsonb, gap::boolean
-            FROM unnest(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) WITH ORDINALITY AS n
-              (key, entry, time, command, timer, metadata, events, rejection, before, after, gap, i)
+              rejection, before::jsonb, after::jsonb, gap::boolean,
+              before_revision::integer, after_revision::integer
+            FROM unnest(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) WITH ORDINALITY AS n
+              (key, entry, time, command, timer, metadata, events, rejection, before, after, gap,
+               before_revision, after_revision, i)
             ORDER BY i
             """;
 
@@ -44,6 +53,16 @@ final class HistoryRows {
             DELETE FROM %1$s WHERE id = ANY (ARRAY (SELECT id FROM %1$s ORDER BY id LIMIT %2$s))
               AND time < ?::timestamptz
             """;
+
+    /**
+     * A state before or after a decision.
+     *
+     * @param json null while the entity does not exist
+     * @param revision null then, or if an earlier build has written the state
+     */
+    record State(String json, String revision) {
+        static final State NONE = new State(null, null);
+    }
 
     private final TableDefinition<?> table;
     private final Kind<?, ?, ?, ?> kind;
@@ -67,6 +86,15 @@ final class HistoryRows {
         Sql.update(sql, "CREATE INDEX ON " + table.decisions() + " (key, id)");
     }
 
+    /** False for a history that an earlier build has created, until a leader adds the columns. */
+    static boolean hasRevisions(Connection sql, TableDefinition<?> table) throws SQLException {
+        return Sql.hasColumn(sql, table.decisions(), "after_revision");
+    }
+
+    void addRevisions(Connection sql) throws SQLException {
+        if (!hasRevisions(sql, table)) Sql.update(sql, ADD_REVISIONS.formatted(table.decisions()));
+    }
+
     /** Takes rows that the methods below have made. */
     void insert(Connection sql, List<String[]> rows) throws SQLException {
         if (rows.isEmpty()) return;
@@ -77,7 +105,7 @@ final class HistoryRows {
      * @param gap whether earlier decisions of the entity may be missing, and {@code before} stale.
      *     So is {@code after} then, if the decision changed nothing
      */
-    String[] decision(LoggedDecision decision, String before, String after, boolean gap) {
+    String[] decision(LoggedDecision decision, State before, State after, boolean gap) {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
         decision.metadata().forEach(metadata::put);
         return new String[] {
@@ -89,9 +117,11 @@ final class HistoryRows {
             SqlText.json(metadata.toString()),
             decision.events().map(this::events).orElse(null),
             decision.rejection().map(SqlText::text).orElse(null),
-            before,
-            after,
-            String.valueOf(gap)
+            before.json(),
+            after.json(),
+            String.valueOf(gap),
+            before.revision(),
+            after.revision()
         };
     }
 
@@ -109,7 +139,7 @@ final class HistoryRows {
     }
 
     /** An entity that a refill has found changed, by decisions that the log no longer had. */
-    String[] gap(TablePosition at, String key, String before, String after) {
+    String[] gap(TablePosition at, String key, State before, State after) {
         return gap(at, SqlText.key(key), "{}", before, after);
     }
 
@@ -122,15 +152,27 @@ final class HistoryRows {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
         metadata.put("partition", partition).put("partitions", at.partitions());
         if (sinceMillis > 0) metadata.put("since", time(sinceMillis));
-        return gap(at, null, metadata.toString(), null, null);
+        return gap(at, null, metadata.toString(), State.NONE, State.NONE);
     }
 
     private static String[] gap(
-            TablePosition at, String column, String metadata, String before, String after) {
+            TablePosition at, String column, String metadata, State before, State after) {
         String entry = at.entry().toString();
         String time = time(at.progress().stampMillis());
         return new String[] {
-            column, entry, time, null, null, metadata, null, null, before, after, "true"
+            column,
+            entry,
+            time,
+            null,
+            null,
+            metadata,
+            null,
+            null,
+            before.json(),
+            after.json(),
+            "true",
+            before.revision(),
+            after.revision()
         };
     }
 

@@ -9,6 +9,7 @@ import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.table.TablePosition.Progress;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
+import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.partition.Handover;
@@ -40,7 +41,11 @@ final class PartitionReader {
     private static final int BYTES_MIN = 64 << 10;
 
     /** The state after an entry, and a log that has this entry. */
-    private record Applied(EntryId at, EntityMap entities, Log log, Founding founding) {}
+    private record Applied(EntryId at, EntityMap entities, Log log, Founding founding) {
+        TypeShape shape() {
+            return log.shape(at.index());
+        }
+    }
 
     private final GroupContext shared;
     private final Partition partition;
@@ -82,7 +87,12 @@ final class PartitionReader {
         return shared.published().replica().orElseThrow().state().log();
     }
 
-    TableClaim claim(EntryId token, String layout, boolean history, boolean accepted)
+    /** The shape that is active after the applied entries. */
+    TypeShape shape(EntryId token) throws InterruptedException {
+        return applied(token).shape();
+    }
+
+    TableClaim claim(EntryId token, TableClaim.Writer writer, boolean history, boolean accepted)
             throws InterruptedException {
         Applied now = applied(token);
         EntryId origin = now.founding().origin();
@@ -90,7 +100,7 @@ final class PartitionReader {
                 now.founding().group().toString(),
                 partition.number(),
                 partition.count(),
-                layout,
+                writer,
                 history,
                 Progress.at(now.log().base(), now.log().origin().stampMillis()),
                 Progress.at(now.at(), now.log().stampAt(now.at().index())),
@@ -115,16 +125,23 @@ final class PartitionReader {
     }
 
     /**
-     * The next batch; empty if the log no longer has the entries after that position.
+     * The next batch; empty if the log no longer has the entries after that position, or if another
+     * shape has been activated.
      *
      * @param entriesMax is lowered after a failure, to get past the entries before its cause
      * @param page present to continue the refill: the next keys of the table during its sweep
      */
     Optional<Batch> read(
-            EntryId token, TablePosition from, int entriesMax, Optional<List<String>> page)
+            EntryId token,
+            TablePosition from,
+            TypeShape shape,
+            int entriesMax,
+            Optional<List<String>> page)
             throws InterruptedException {
         Applied now = applied(token);
-        if (!now.log().holds(from.entry())) return Optional.empty();
+        if (!now.log().holds(from.entry()) || !now.shape().hasTypesOf(shape)) {
+            return Optional.empty();
+        }
         long waiting = now.at().index().minus(from.entry().index());
         int count = (int) Math.min(waiting, Math.min(entriesMax, BATCH_ENTRIES));
         List<Entry> entries = now.log().slice(from.entry().index().next(), count, bytesMax);

@@ -7,6 +7,7 @@ package io.ringfence.internal.table;
  * @param after the last key that this part of the round has passed, as a column has it
  * @param again whether another round follows, because keys that this one had passed may be stale
  * @param rewrites whether the handler also gets the rows that do not differ
+ * @param converts whether its only reason is that other code has written rows
  * @param missedIndex the table may lack the entries up to this one; 0 if it lacks none
  * @param missedMillis rows up to this time may be stale; 0 if the table only lacks rows
  * @param compared how many rows and entities all rounds have compared
@@ -16,11 +17,15 @@ record Refill(
         String after,
         boolean again,
         boolean rewrites,
+        boolean converts,
         long missedIndex,
         long missedMillis,
         long compared) {
     /** Compares a table that is expected to be complete. */
-    static final Refill CHECK = new Refill(true, "", false, false, 0, 0, 0);
+    static final Refill CHECK = new Refill(true, "", false, false, false, 0, 0, 0);
+
+    /** Compares a table that has all decisions, so it needs no sweep. */
+    static final Refill CONVERSION = new Refill(false, "", false, false, true, 0, 0, 0);
 
     /**
      * Adds a reason. A running round goes on, because a slow database would never reach the last
@@ -32,6 +37,7 @@ record Refill(
                 after,
                 again || !sweeps || !after.isEmpty(),
                 rewrites || all,
+                false,
                 Math.max(missedIndex, index),
                 Math.max(missedMillis, millis),
                 compared);
@@ -50,17 +56,19 @@ record Refill(
                 last == null ? "" : last,
                 again && !endsRound,
                 rewrites,
+                converts,
                 missedIndex,
                 missedMillis,
                 compared + count);
     }
 
     /**
-     * Whether a row that differs has missed a decision, rather than being new or of another layout.
-     * That includes a mere check: a frozen group may decide messages after its table's last write.
+     * Whether a row that differs has missed a decision, rather than being new or of another
+     * release. That includes a mere check: a frozen group may decide messages after its table's
+     * last write.
      */
     boolean findsChanges() {
-        return missedMillis > 0 || (missedIndex == 0 && !rewrites);
+        return missedMillis > 0 || (missedIndex == 0 && !rewrites && !converts);
     }
 
     /**

@@ -22,10 +22,12 @@ public final class ReplicaTable {
     private record Known(EntryId token, long sinceMillis, TablePosition position) {}
 
     private final GroupContext shared;
+    private final TableRelease release;
     private volatile Known known = new Known(EntryId.ZERO, 0, null);
 
-    private ReplicaTable(GroupContext shared) {
+    private ReplicaTable(GroupContext shared, TableRelease release) {
         this.shared = shared;
+        this.release = release;
     }
 
     /**
@@ -36,8 +38,9 @@ public final class ReplicaTable {
             Requester<?, ?> requester,
             Partition partition,
             TableDefinition<S> table,
-            Kind<S, ?, ?, ?> kind) {
-        ReplicaTable own = new ReplicaTable(shared);
+            Kind<S, ?, ?, ?> kind,
+            TableRelease release) {
+        ReplicaTable own = new ReplicaTable(shared, release);
         String name = GroupEffects.TABLE + table.name();
         if (table.history().isPresent()) shared.effects().explainDecisions();
         shared.effects().addTable(name, own::lag);
@@ -49,6 +52,7 @@ public final class ReplicaTable {
                                     requester,
                                     table,
                                     kind,
+                                    release,
                                     partition,
                                     leadership,
                                     position -> own.record(leadership, position))
@@ -79,6 +83,7 @@ public final class ReplicaTable {
         Known now = known;
         if (!now.token().equals(fence.get())) return TableLag.unknown(Long.MAX_VALUE);
         if (now.position() == null) return TableLag.unknown(now.sinceMillis());
+        if (release.owesRefill(now.position())) return TableLag.unknown(Long.MAX_VALUE);
         Index applied = published.applied().at();
         return now.position().lag(applied, published.replica().orElseThrow().state().log());
     }

@@ -43,6 +43,12 @@ final class Sql {
         return !query(sql, row -> true, query, table).isEmpty();
     }
 
+    /** Takes a quoted name. False also without the table. */
+    static boolean hasColumn(Connection sql, String table, String column) throws SQLException {
+        String query = "SELECT FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = ?";
+        return !query(sql, row -> true, query, table, column).isEmpty();
+    }
+
     private static void bind(Connection sql, PreparedStatement statement, Object[] parameters)
             throws SQLException {
         for (int i = 0; i < parameters.length; i++) {

@@ -21,13 +21,22 @@ record TableClaim(
         String owner,
         int partition,
         int partitions,
-        String layout,
+        Writer writer,
         boolean history,
         Progress base,
         Progress applied,
         EntryId origin,
         boolean handedOver,
         boolean accepted) {
+    /**
+     * The leader's release.
+     *
+     * @param layout of the rows that it writes
+     * @param code see {@link ReleaseCode}
+     * @param rollingOut whether other nodes are known to run another release
+     */
+    record Writer(String layout, String code, boolean rollingOut) {}
+
     /** Continuing would delete or replace the rows of another group. */
     static final class Foreign extends RuntimeException {
         /** The value of {@code OutboxStatus.stopped}. */
@@ -48,7 +57,7 @@ record TableClaim(
     /** The positions of a table that has none. */
     TablePosition first(boolean isEmpty) {
         Start start = isEmpty ? Start.EMPTY : Start.UNKNOWN;
-        return new TablePosition(null, start, partitions, "", false, Progress.NONE, null);
+        return new TablePosition(null, start, partitions, "", null, false, Progress.NONE, null);
     }
 
     /** Whether {@link #resume} can take that position. */
@@ -69,13 +78,13 @@ record TableClaim(
                         .min(Comparator.comparingLong(Progress::stampMillis))
                         .orElseThrow();
         // Any former partition may have had keys of this one.
-        String common = others.stream().allMatch(this::hasThisLayout) ? layout : "";
+        String common = others.stream().allMatch(this::hasThisLayout) ? writer.layout() : "";
         boolean recorded = others.stream().allMatch(TablePosition::history);
-        return new TablePosition(null, start, partitions, common, recorded, oldest, null);
+        return new TablePosition(null, start, partitions, common, null, recorded, oldest, null);
     }
 
     private boolean hasThisLayout(TablePosition other) {
-        return layout.equals(other.layout())
+        return writer.layout().equals(other.layout())
                 && (other.refill() == null || !other.refill().rewrites());
     }
 
@@ -91,7 +100,7 @@ record TableClaim(
     private boolean endedWithTheBackup(TablePosition other) {
         return base.index() == origin.index().value()
                 && other.progress().frozen()
-                && other.refill() == null
+                && (other.refill() == null || other.refill().converts())
                 && other.entry().compareTo(origin) < 0
                 && other.progress().changedMillis() <= base.stampMillis();
     }
@@ -113,7 +122,14 @@ record TableClaim(
     Resumed resume(TablePosition found) {
         TablePosition own =
                 new TablePosition(
-                        owner, null, partitions, layout, history, found.progress(), found.refill());
+                        owner,
+                        null,
+                        partitions,
+                        writer.layout(),
+                        writer.code(),
+                        history,
+                        found.progress(),
+                        found.refill());
         if (found.start() == Start.EMPTY) {
             if (base.index() == 0) return new Resumed(own, Optional.empty());
             return new Resumed(
@@ -123,13 +139,29 @@ record TableClaim(
         if (found.start() == Start.HANDED_OVER) {
             own = own.with(Progress.at(origin, base.stampMillis()), Refill.CHECK);
         }
-        if (!layout.equals(found.layout())) own = own.refilling(true, 0, 0);
-        if (found.start() == Start.UNKNOWN || own.progress().index() < base.index()) {
-            return new Resumed(
-                    own.with(applied, own.refill())
-                            .refilling(false, applied.index(), applied.stampMillis()),
-                    Optional.of(sinceMillis));
+        Optional<Long> startsHistory = found.history() ? Optional.empty() : Optional.of(0L);
+        boolean missed = found.start() == Start.UNKNOWN || own.progress().index() < base.index();
+        if (found.start() == null && !missed) {
+            return new Resumed(afterRelease(found, own), startsHistory);
         }
-        return new Resumed(own, found.history() ? Optional.empty() : Optional.of(0L));
+        if (!own.layout().equals(found.layout())) own = own.refilling(true, 0, 0);
+        if (!missed) return new Resumed(own, startsHistory);
+        return new Resumed(
+                own.with(applied, own.refill())
+                        .refilling(false, applied.index(), applied.stampMillis()),
+                Optional.of(sinceMillis));
+    }
+
+    /**
+     * Other code may have made other rows of the same states. In a rollout the position only
+     * records that, because leaders that take turns would undo each other's refills.
+     */
+    private TablePosition afterRelease(TablePosition found, TablePosition own) {
+        boolean sameLayout = own.layout().equals(found.layout());
+        if (sameLayout && own.code().equals(found.code())) return own;
+        if (writer.rollingOut()) return own.writtenBy(sameLayout ? own.layout() : "", null);
+        if (!sameLayout) return own.refilling(true, 0, 0);
+        if (own.refill() != null && !own.refill().converts()) return own.refilling(false, 0, 0);
+        return own.with(own.progress(), Refill.CONVERSION);
     }
 }

@@ -47,6 +47,9 @@ final class TableFollower<S> {
     /** Longer pauses would lose decisions from the log after the database is back. */
     private static final long RETRY_MILLIS_MAX = 1_000;
 
+    /** How often an idle table checks whether a rollout has ended. */
+    private static final long ROLLOUT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final int FAILURES_PER_WARNING = 60;
 
     /** Beside live writes, the pages of a refill get one in this many parts of the time. */
@@ -57,7 +60,8 @@ final class TableFollower<S> {
     private final TableDefinition<S> table;
     private final String name;
     private final Partition partition;
-    private final String layout;
+    private final Kind<S, ?, ?, ?> kind;
+    private final TableRelease release;
     private final LeaderTask.Leadership leadership;
     private final Consumer<TablePosition> written;
     private final PartitionReader reader;
@@ -68,6 +72,9 @@ final class TableFollower<S> {
 
     /** What the database has; null if it has to be read. */
     private TablePosition position;
+
+    /** For the shape that was active when the position was read. */
+    private RowFormat<S> format;
 
     private int failures;
     private int entriesMax = Integer.MAX_VALUE;
@@ -83,6 +90,7 @@ final class TableFollower<S> {
             Requester<?, ?> requester,
             TableDefinition<S> table,
             Kind<S, ?, ?, ?> kind,
+            TableRelease release,
             Partition partition,
             LeaderTask.Leadership leadership,
             Consumer<TablePosition> written) {
@@ -91,7 +99,8 @@ final class TableFollower<S> {
         this.table = table;
         this.name = GroupEffects.TABLE + table.name();
         this.partition = partition;
-        this.layout = kind.layout() + (table.handler().isPresent() ? " with a handler" : "");
+        this.release = release;
+        this.kind = kind;
         this.leadership = leadership;
         this.written = written;
         this.reader = new PartitionReader(shared, partition, kind.name());
@@ -113,7 +122,7 @@ final class TableFollower<S> {
 
     private void step() throws InterruptedException {
         try {
-            if (position == null) open();
+            if (position == null || release.owesRefill(position)) open();
             else if (System.nanoTime() - checkNanos >= 0) check();
             else follow();
         } catch (ExecutionException e) {
@@ -126,9 +135,12 @@ final class TableFollower<S> {
 
     /** Creates what is missing, and reads the position. */
     private void open() throws ExecutionException, InterruptedException {
+        position = null;
         EntryId token = leadership.token();
         boolean history = table.history().isPresent();
-        TableClaim claim = reader.claim(token, layout, history, effects.isAccepted(name));
+        format = new RowFormat<>(table, kind, shared.types().release(), reader.shape(token));
+        var writer = release.writer(format.layout());
+        TableClaim claim = reader.claim(token, writer, history, effects.isAccepted(name));
         Optional<TablePosition> stored =
                 call(
                         "its position",
@@ -147,6 +159,8 @@ final class TableFollower<S> {
             }
         }
         if (found.start() == TablePosition.Start.UNKNOWN && !isStillLeading()) return;
+        Optional<Integer> revision = format.revisionAt(found);
+        call("its columns", sql -> rows.addRevisions(sql, revision));
         TableClaim.Resumed resumed = claim.resume(found);
         TablePosition next = resumed.position();
         if (!next.equals(stored.get())
@@ -225,6 +239,7 @@ final class TableFollower<S> {
         boolean pages = refill != null && startNanos - pageNanos >= 0;
         if (!pages) {
             long waitNanos = (refill == null ? checkNanos : pageNanos) - startNanos;
+            if (position.code() == null) waitNanos = Math.min(waitNanos, ROLLOUT_CHECK_NANOS);
             if (!shared.published()
                     .awaitState(position.entry().index().next(), Duration.ofNanos(waitNanos))) {
                 return;
@@ -234,13 +249,19 @@ final class TableFollower<S> {
         if (pages && refill.sweeps()) {
             page = Optional.of(call("its keys", sql -> rows.keysAfter(sql, refill.after())));
         }
-        Batch batch = reader.read(leadership.token(), position, entriesMax, page).orElse(null);
+        Batch batch =
+                reader.read(leadership.token(), position, format.active(), entriesMax, page)
+                        .orElse(null);
         if (batch == null) {
             position = null;
             return;
         }
+        // An abandoned call may still run after the next format is chosen.
+        RowFormat<S> used = format;
         String subject = "the entries up to " + batch.to().entry();
-        if (!replace(batch.from(), batch.to(), subject, sql -> rows.write(sql, batch))) return;
+        if (!replace(batch.from(), batch.to(), subject, sql -> rows.write(sql, batch, used))) {
+            return;
+        }
         entriesMax = (int) Math.min(2L * entriesMax, Integer.MAX_VALUE);
         advanced(batch.to());
         succeeded();

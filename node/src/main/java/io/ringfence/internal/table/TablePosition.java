@@ -12,7 +12,8 @@ import java.util.Optional;
  *
  * @param owner the group that follows; null until a partition takes the position
  * @param start how a partition takes the position; null afterwards
- * @param layout what decides the content of a row, beside the stored state
+ * @param layout the type of the rows' JSON, and whether the table has a handler; empty if mixed
+ * @param code the {@link ReleaseCode} that has written or is comparing all rows; null if unknown
  * @param history whether the decisions up to here were written to the history
  * @param refill null unless one is running
  */
@@ -21,6 +22,7 @@ record TablePosition(
         Start start,
         int partitions,
         String layout,
+        String code,
         boolean history,
         Progress progress,
         Refill refill) {
@@ -54,12 +56,17 @@ record TablePosition(
     }
 
     TablePosition with(Progress next, Refill running) {
-        return new TablePosition(owner, start, partitions, layout, history, next, running);
+        return new TablePosition(owner, start, partitions, layout, code, history, next, running);
     }
 
-    /** See {@link Refill#and}. */
+    TablePosition writtenBy(String otherLayout, String otherCode) {
+        return new TablePosition(
+                owner, start, partitions, otherLayout, otherCode, history, progress, refill);
+    }
+
+    /** See {@link Refill#and}. Any other refill does the work of a conversion, and replaces it. */
     TablePosition refilling(boolean all, long missedIndex, long missedMillis) {
-        Refill running = refill == null ? Refill.CHECK : refill;
+        Refill running = refill == null || refill.converts() ? Refill.CHECK : refill;
         return with(progress, running.and(all, missedIndex, missedMillis));
     }
 

@@ -2,9 +2,10 @@ package io.ringfence.internal.table;
 
 import io.ringfence.entity.internal.EntityRange;
 import io.ringfence.entity.internal.Kind;
-import io.ringfence.entity.internal.WholeState;
+import io.ringfence.internal.table.HistoryRows.State;
 import io.ringfence.outbox.internal.HandlerTransaction;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,52 +22,73 @@ final class TableRows<S> {
             """
             CREATE TABLE %s (
               key text COLLATE "C" PRIMARY KEY, state jsonb NOT NULL, changed_at timestamptz,
-              unreadable text)
+              unreadable text, revision integer)
             """;
+
+    /** PostgreSQL keeps the default for the existing rows, without writing them. */
+    private static final String ADD_REVISION =
+            """
+            ALTER TABLE %1$s ADD IF NOT EXISTS revision integer DEFAULT %2$s;
+            ALTER TABLE %1$s ALTER revision DROP DEFAULT
+            """;
+
+    private static final String CHANGED_MILLIS =
+            "coalesce(extract(epoch FROM changed_at) * 1000, 0)::bigint";
 
     private static final String PUT =
             """
-            INSERT INTO %s (key, state, unreadable, changed_at)
-            SELECT key, state::jsonb, unreadable, at::timestamptz
-            FROM unnest(?, ?, ?, ?) AS n (key, state, unreadable, at)
+            INSERT INTO %s (key, state, revision, unreadable, changed_at)
+            SELECT key, state::jsonb, revision::integer, unreadable, at::timestamptz
+            FROM unnest(?, ?, ?, ?, ?) AS n (key, state, revision, unreadable, at)
             ON CONFLICT (key) DO UPDATE
             SET state = excluded.state, unreadable = excluded.unreadable,
-              changed_at = excluded.changed_at
+              revision = excluded.revision, changed_at = excluded.changed_at
             """;
 
-    /** The subqueries see the rows as they were before the statement. */
+    /**
+     * The subqueries see the rows as they were before the statement. As jsonb, 12.5 would equal
+     * 12.50.
+     */
     private static final String FILL =
             """
-            INSERT INTO %1$s AS t (key, state, unreadable)
-            SELECT key, state::jsonb, unreadable FROM unnest(?, ?, ?) AS n (key, state, unreadable)
-            WHERE (SELECT o.state = n.state::jsonb
+            INSERT INTO %1$s AS t (key, state, revision, unreadable)
+            SELECT key, state::jsonb, revision::integer, unreadable
+            FROM unnest(?, ?, ?, ?) AS n (key, state, revision, unreadable)
+            WHERE (SELECT o.state::text = n.state::jsonb::text AND o.revision = n.revision::integer
                      AND o.unreadable IS NOT DISTINCT FROM n.unreadable
                    FROM %1$s o WHERE o.key = n.key) IS NOT TRUE
             ON CONFLICT (key) DO UPDATE
-            SET state = excluded.state, unreadable = excluded.unreadable, changed_at = %2$s
+            SET state = excluded.state, unreadable = excluded.unreadable,
+              revision = excluded.revision, changed_at = %2$s
             RETURNING t.key, %3$s
             """;
 
     /**
      * A state as the table has it.
      *
-     * @param json null without a row
      * @param changedMillis as {@link Refill#doubts} takes it
      */
-    private record Known(String json, long changedMillis) {
-        static final Known ABSENT = new Known(null, -1);
+    private record Known(State state, long changedMillis) {
+        static final Known ABSENT = new Known(State.NONE, -1);
     }
 
     /** A new state, or a deletion. */
-    private record Change<S>(Optional<WholeState<S>> state, String json, long stampMillis) {}
+    private record Change<S>(Optional<RowFormat.Row<S>> row, long stampMillis) {
+        State state() {
+            return row.map(r -> new State(r.json(), String.valueOf(r.revision())))
+                    .orElse(State.NONE);
+        }
+
+        String unreadable() {
+            return row.flatMap(RowFormat.Row::unreadable).orElse(null);
+        }
+    }
 
     private final TableDefinition<S> table;
-    private final Kind<S, ?, ?, ?> kind;
     private final HistoryRows history;
 
     TableRows(TableDefinition<S> table, Kind<S, ?, ?, ?> kind) {
         this.table = table;
-        this.kind = kind;
         this.history = new HistoryRows(table, kind);
     }
 
@@ -90,6 +112,22 @@ final class TableRows<S> {
         if (!hasHistory() || history.exists(sql)) return false;
         history.create(sql);
         return true;
+    }
+
+    /**
+     * Adds the columns that the tables of an earlier build lack. Returns false if the table of
+     * states had its column.
+     *
+     * @param revision of the existing rows
+     */
+    boolean addRevisions(Connection sql, Optional<Integer> revision) throws SQLException {
+        boolean lacks = !Sql.hasColumn(sql, table.states(), "revision");
+        if (lacks) {
+            String existing = revision.map(String::valueOf).orElse("NULL");
+            Sql.update(sql, ADD_REVISION.formatted(table.states(), existing));
+        }
+        if (hasHistory()) history.addRevisions(sql);
+        return lacks;
     }
 
     private boolean hasHistory() {
@@ -124,10 +162,12 @@ final class TableRows<S> {
                 after);
     }
 
-    void write(Connection sql, Batch batch) throws SQLException {
+    void write(Connection sql, Batch batch, RowFormat<S> format) throws SQLException {
         List<String[]> decisions = new ArrayList<>();
         Map<String, Change<S>> changes =
-                hasHistory() ? explain(sql, batch, decisions) : lastChanges(batch.decisions());
+                hasHistory()
+                        ? explain(sql, batch, format, decisions)
+                        : lastChanges(batch.decisions(), format);
         put(sql, changes);
         Refill refill = batch.from().refill();
         boolean marks = hasHistory() && refill != null && refill.findsChanges();
@@ -135,21 +175,22 @@ final class TableRows<S> {
                 .forEach(
                         (key, before) -> {
                             changes.put(key, deletion(0));
-                            if (marks) decisions.add(history.gap(batch.to(), key, before, null));
+                            if (marks)
+                                decisions.add(history.gap(batch.to(), key, before, State.NONE));
                         });
         if (!batch.filled().isEmpty()) {
             Map<String, Change<S>> page = new LinkedHashMap<>();
             for (EntityRange.Item each : batch.filled()) {
-                page.put(each.key(), change(each.key(), each.state(), 0));
+                page.put(each.key(), change(format, each.key(), each.state(), 0));
             }
-            Map<String, String> differing = fill(sql, page, refill.findsChanges(), marks);
+            Map<String, State> differing = fill(sql, page, refill.findsChanges(), marks);
             page.forEach(
                     (key, change) -> {
                         boolean differs = differing.containsKey(key);
                         if (differs || refill.rewrites()) changes.put(key, change);
                         if (differs && marks) {
-                            String before = differing.get(key);
-                            decisions.add(history.gap(batch.to(), key, before, change.json()));
+                            State before = differing.get(key);
+                            decisions.add(history.gap(batch.to(), key, before, change.state()));
                         }
                     });
         }
@@ -158,70 +199,73 @@ final class TableRows<S> {
     }
 
     /** Decodes only the last state of each entity. */
-    private Map<String, Change<S>> lastChanges(List<LoggedDecision> decisions) {
+    private Map<String, Change<S>> lastChanges(
+            List<LoggedDecision> decisions, RowFormat<S> format) {
         Map<String, LoggedDecision> last = new LinkedHashMap<>();
         for (LoggedDecision each : decisions) {
             if (each.state().isPresent()) last.put(each.key(), each);
         }
         Map<String, Change<S>> changes = new LinkedHashMap<>();
-        last.forEach((key, each) -> changes.put(key, change(each)));
+        last.forEach((key, each) -> changes.put(key, change(format, each)));
         return changes;
     }
 
     /** Adds a row of the history for each decision. The log has only the states after them. */
-    private Map<String, Change<S>> explain(Connection sql, Batch batch, List<String[]> rows)
+    private Map<String, Change<S>> explain(
+            Connection sql, Batch batch, RowFormat<S> format, List<String[]> rows)
             throws SQLException {
         Map<String, Change<S>> changes = new LinkedHashMap<>();
         List<String> keys = batch.decisions().stream().map(LoggedDecision::key).distinct().toList();
-        Map<String, Known> known = read(sql, table, keys);
+        Map<String, Known> known = read(sql, keys);
         Refill refill = batch.from().refill();
         for (LoggedDecision each : batch.decisions()) {
             Known before = known.getOrDefault(each.key(), Known.ABSENT);
             boolean gap = refill != null && refill.doubts(each.key(), before.changedMillis());
-            String after = before.json();
+            State after = before.state();
             if (each.state().isPresent()) {
-                Change<S> change = change(each);
+                Change<S> change = change(format, each);
                 changes.put(each.key(), change);
-                after = change.json();
+                after = change.state();
                 known.put(each.key(), new Known(after, Long.MAX_VALUE));
             }
-            rows.add(history.decision(each, before.json(), after, gap));
+            rows.add(history.decision(each, before.state(), after, gap));
         }
         return changes;
     }
 
-    private Change<S> change(LoggedDecision decision) {
-        return change(decision.key(), decision.state().orElseThrow(), decision.stampMillis());
+    private Change<S> change(RowFormat<S> format, LoggedDecision decision) {
+        return change(
+                format, decision.key(), decision.state().orElseThrow(), decision.stampMillis());
     }
 
-    private Change<S> change(String key, byte[] stored, long stampMillis) {
+    private Change<S> change(RowFormat<S> format, String key, byte[] stored, long stampMillis) {
         if (stored.length == 0) return deletion(stampMillis);
-        WholeState<S> state = WholeState.of(kind, kind.name() + '/' + key, stored);
-        return new Change<>(Optional.of(state), SqlText.json(state.json()), stampMillis);
+        return new Change<>(Optional.of(format.row(key, stored)), stampMillis);
     }
 
     private Change<S> deletion(long stampMillis) {
-        return new Change<>(Optional.empty(), null, stampMillis);
+        return new Change<>(Optional.empty(), stampMillis);
     }
 
-    /** As {@link Refill#doubts} takes it. */
+    /** As {@link Refill#doubts} takes it. It also reads the table of an earlier build. */
     static long changedMillis(Connection sql, TableDefinition<?> table, String key)
             throws SQLException {
-        return read(sql, table, List.of(key)).getOrDefault(key, Known.ABSENT).changedMillis();
+        String query = "SELECT %s FROM %s WHERE key = ?".formatted(CHANGED_MILLIS, table.states());
+        return Sql.query(sql, row -> row.getLong(1), query, SqlText.key(key)).stream()
+                .findAny()
+                .orElse(Known.ABSENT.changedMillis());
     }
 
-    private static Map<String, Known> read(
-            Connection sql, TableDefinition<?> table, List<String> keys) throws SQLException {
+    private Map<String, Known> read(Connection sql, List<String> keys) throws SQLException {
         Map<String, Known> known = new HashMap<>();
         if (keys.isEmpty()) return known;
         String query =
-                "SELECT key, state, coalesce(extract(epoch FROM changed_at) * 1000, 0)::bigint"
-                        + " FROM %s WHERE key = ANY (?)";
+                "SELECT key, state, revision, " + CHANGED_MILLIS + " FROM %s WHERE key = ANY (?)";
         Sql.Row<Map.Entry<String, Known>> reader =
                 row ->
                         Map.entry(
                                 SqlText.keyOf(row.getString(1)),
-                                new Known(row.getString(2), row.getLong(3)));
+                                new Known(state(row), row.getLong(4)));
         for (var each : Sql.query(sql, reader, query.formatted(table.states()), column(keys))) {
             known.put(each.getKey(), each.getValue());
         }
@@ -233,29 +277,33 @@ final class TableRows<S> {
         List<String> deleted = new ArrayList<>();
         changes.forEach(
                 (key, change) -> {
-                    if (change.state().isEmpty()) {
+                    if (change.row().isEmpty()) {
                         deleted.add(key);
                         return;
                     }
                     String at = Instant.ofEpochMilli(change.stampMillis()).toString();
-                    rows.add(new String[] {SqlText.key(key), change.json(), why(change), at});
+                    State state = change.state();
+                    rows.add(
+                            new String[] {
+                                SqlText.key(key),
+                                state.json(),
+                                state.revision(),
+                                change.unreadable(),
+                                at
+                            });
                 });
         if (!rows.isEmpty()) Sql.update(sql, PUT.formatted(table.states()), Sql.columns(rows));
         delete(sql, deleted, false);
     }
 
-    private String why(Change<S> change) {
-        return change.state().flatMap(WholeState::unreadable).map(SqlText::text).orElse(null);
-    }
-
     /** Returns the keys of the deleted rows, with their states if those are wanted. */
-    private Map<String, String> delete(Connection sql, List<String> keys, boolean withStates)
+    private Map<String, State> delete(Connection sql, List<String> keys, boolean withStates)
             throws SQLException {
         if (keys.isEmpty()) return Map.of();
         String command = "DELETE FROM %s WHERE key = ANY (?) RETURNING key, %s";
         return returned(
                 sql,
-                command.formatted(table.states(), withStates ? "state" : "NULL"),
+                command.formatted(table.states(), withStates ? "state, revision" : "NULL, NULL"),
                 column(keys));
     }
 
@@ -264,30 +312,44 @@ final class TableRows<S> {
      *
      * @param missed whether the entities may have changed at an unknown time
      */
-    private Map<String, String> fill(
+    private Map<String, State> fill(
             Connection sql, Map<String, Change<S>> page, boolean missed, boolean withStates)
             throws SQLException {
         List<String[]> rows = new ArrayList<>();
         page.forEach(
-                (key, change) ->
-                        rows.add(new String[] {SqlText.key(key), change.json(), why(change)}));
-        String former = "(SELECT state FROM " + table.states() + " o WHERE o.key = t.key)";
+                (key, change) -> {
+                    State state = change.state();
+                    rows.add(
+                            new String[] {
+                                SqlText.key(key),
+                                state.json(),
+                                state.revision(),
+                                change.unreadable()
+                            });
+                });
+        String row = " FROM " + table.states() + " o WHERE o.key = t.key)";
+        String former = "(SELECT state" + row + ", (SELECT revision" + row;
         String command =
                 FILL.formatted(
                         table.states(),
                         missed ? "NULL" : "t.changed_at",
-                        withStates ? former : "NULL");
+                        withStates ? former : "NULL, NULL");
         return returned(sql, command, Sql.columns(rows));
     }
 
-    private static Map<String, String> returned(Connection sql, String command, Object... columns)
+    private static Map<String, State> returned(Connection sql, String command, Object... columns)
             throws SQLException {
-        Map<String, String> states = new LinkedHashMap<>();
-        Sql.Row<String[]> reader = row -> new String[] {row.getString(1), row.getString(2)};
-        for (String[] row : Sql.query(sql, reader, command, columns)) {
-            states.put(SqlText.keyOf(row[0]), row[1]);
+        Map<String, State> states = new LinkedHashMap<>();
+        Sql.Row<Map.Entry<String, State>> reader = row -> Map.entry(row.getString(1), state(row));
+        for (var each : Sql.query(sql, reader, command, columns)) {
+            states.put(SqlText.keyOf(each.getKey()), each.getValue());
         }
         return states;
+    }
+
+    /** From the two columns after the key. */
+    private static State state(ResultSet row) throws SQLException {
+        return new State(row.getString(2), row.getString(3));
     }
 
     private static Object column(Collection<String> keys) {
@@ -301,8 +363,8 @@ final class TableRows<S> {
                 sql,
                 lent -> {
                     for (var each : changes.entrySet()) {
-                        if (why(each.getValue()) != null) continue;
-                        Optional<S> state = each.getValue().state().flatMap(WholeState::value);
+                        if (each.getValue().unreadable() != null) continue;
+                        Optional<S> state = each.getValue().row().flatMap(RowFormat.Row::value);
                         table.handler().get().handle(lent, each.getKey(), state);
                     }
                 });

@@ -14,9 +14,10 @@ class TableClaimTest {
     private static final long BACKUP_MILLIS = 500;
     private static final Progress RESTORED = Progress.at(ORIGIN, BACKUP_MILLIS);
     private static final Progress LATER = Progress.at(EntryId.of(1_001, 2_000), 900);
+    private static final TableClaim.Writer WRITER = new TableClaim.Writer("layout", "code", false);
 
     private static TableClaim claim(Progress base, boolean accepted) {
-        return new TableClaim("new", 0, 3, "layout", true, base, LATER, ORIGIN, true, accepted);
+        return new TableClaim("new", 0, 3, WRITER, true, base, LATER, ORIGIN, true, accepted);
     }
 
     private static TablePosition frozen(long changedMillis) {
@@ -25,7 +26,7 @@ class TableClaimTest {
 
     private static TablePosition frozen(long changedMillis, String layout, boolean history) {
         Progress progress = new Progress(1, 70, changedMillis + 1, changedMillis, true);
-        return new TablePosition("old", null, 2, layout, history, progress, null);
+        return new TablePosition("old", null, 2, layout, "code", history, progress, null);
     }
 
     private static TableClaim.Resumed resume(TableClaim claim, TablePosition... others) {
@@ -38,6 +39,16 @@ class TableClaimTest {
 
         assertThat(resumed.gapSinceMillis()).isEmpty();
         assertThat(resumed.position().entry()).isEqualTo(ORIGIN);
+        assertThat(resumed.position().refill()).isEqualTo(Refill.CHECK);
+    }
+
+    @Test
+    void theComparisonAfterAReleaseDoesNotPreventThat() {
+        TablePosition comparing = frozen(400).with(frozen(400).progress(), Refill.CONVERSION);
+
+        var resumed = resume(claim(RESTORED, false), comparing);
+
+        assertThat(resumed.gapSinceMillis()).isEmpty();
         assertThat(resumed.position().refill()).isEqualTo(Refill.CHECK);
     }
 

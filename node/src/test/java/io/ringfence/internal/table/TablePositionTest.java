@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The lag of a table whose next entry is not in the log. */
 class TablePositionTest {
     private static TableLag lag(Progress progress, long applied) {
-        return new TablePosition("shop", null, 1, "layout", false, progress, null)
+        return new TablePosition("shop", null, 1, "layout", "code", false, progress, null)
                 .lag(Index.of(applied), Log.EMPTY);
     }
 

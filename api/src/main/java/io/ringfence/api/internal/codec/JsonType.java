@@ -95,6 +95,12 @@ public final class JsonType<T> {
         return of(mappers, JsonForm.WHOLE, declared);
     }
 
+    /** This type in the form that leaves out only those fields, for writing. */
+    JsonType<T> wholeWithout(Set<OmittedFields.Name> fields) {
+        MissingFields hidden = MissingFields.hiding(fields);
+        return new JsonType<>(mappers, JsonForm.WHOLE, declared, false, () -> hidden, () -> null);
+    }
+
     JsonType<T> in(int format) {
         boolean wanted = !Feature.ORDERED_JSON.isActive(format);
         return wanted == first

@@ -1,7 +1,9 @@
 package io.ringfence.api.internal.codec;
 
 import java.lang.reflect.Field;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What the group's shape says about some JSON, mainly what a missing field means (ADR 0073).
@@ -42,6 +44,14 @@ public record MissingFields(
 
     MissingFields in(Use other) {
         return new MissingFields(other, shaped, defaults, initial, omitted, originals, later);
+    }
+
+    /** For the whole form, which leaves those fields out whatever their values are. */
+    static MissingFields hiding(Set<OmittedFields.Name> fields) {
+        Map<OmittedFields.Name, String> all = new HashMap<>();
+        fields.forEach(each -> all.put(each, ""));
+        return new MissingFields(
+                Use.STORED, false, Map.of(), Map.of(), Map.copyOf(all), Map.of(), LaterNames.NONE);
     }
 
     /** Whether stored data has the same meaning by both. */

@@ -40,7 +40,11 @@ final class OmittedFields {
             List<BeanPropertyWriter> fields,
             KotlinFields kotlin) {
         JsonForm form = kotlin.form();
-        if (form == JsonForm.WHOLE) return fields;
+        if (form == JsonForm.WHOLE) {
+            Set<Name> hidden = kotlin.missing().omitted().keySet();
+            fields.removeIf(each -> hidden.contains(new Name(type.getBeanClass(), each.getName())));
+            return fields;
+        }
         Map<String, KotlinClass.Property> properties = KotlinFields.of(config, type);
         boolean ofKotlin = !properties.isEmpty() && KotlinFields.isCreated(type);
         Set<String> parameters = new HashSet<>();

@@ -6,6 +6,7 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.types.Rollback;
 import io.ringfence.protocol.types.TypeComparison;
+import io.ringfence.protocol.types.TypeGraph.Form;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -106,13 +107,6 @@ public final class ReleaseTypes {
         return new ReleaseTypes(walk, retired, sent);
     }
 
-    /** The shape of one state. */
-    public static TypeShape shapeOf(JsonType<?> state) {
-        ShapeWalk walk = new ShapeWalk();
-        walk.add(STATE, state);
-        return new TypeShape(walk.graph().text());
-    }
-
     /** Whether the defaults that a group has stored can affect how this release reads. */
     public boolean hasDefaults() {
         return !walk.kotlinFields().isEmpty() || !initial.isEmpty();
@@ -206,13 +200,29 @@ public final class ReleaseTypes {
         Set<OmittedFields.Name> added =
                 TypeComparison.of(shape, active).gaps().stream()
                         .filter(TypeGate::isIgnored)
-                        .map(
-                                gap ->
-                                        new OmittedFields.Name(
-                                                walk.classOfRecord(gap.owner()), gap.member()))
+                        .map(this::fieldOf)
                         .collect(Collectors.toSet());
         if (added.isEmpty()) return Optional.empty();
         return Optional.of(reply -> json.reply().writeWithout(reply, added));
+    }
+
+    /** Encodes a state with all fields, except those that this release adds to the active shape. */
+    @SuppressWarnings("unchecked") // the caller passes only values of that type
+    public JsonEvents<Object> wholeStates(JsonType<?> state, TypeShape active) {
+        TypeComparison comparison = TypeComparison.of(shape, active);
+        Set<String> known = comparison.counterparts().keySet();
+        Set<OmittedFields.Name> added =
+                comparison.gaps().stream()
+                        .filter(gap -> gap.role().equals(STATE) && gap.form() == Form.RECORD)
+                        .filter(gap -> !gap.member().equals(ShapeWalk.AS_TEXT))
+                        .filter(gap -> !known.contains(gap.owner() + "." + gap.member()))
+                        .map(this::fieldOf)
+                        .collect(Collectors.toSet());
+        return new JsonEvents<>((JsonType<Object>) state.wholeWithout(added));
+    }
+
+    private OmittedFields.Name fieldOf(TypeComparison.Gap gap) {
+        return new OmittedFields.Name(walk.classOfRecord(gap.owner()), gap.member());
     }
 
     /** Finds the values of this release that one of those shapes cannot read. */
