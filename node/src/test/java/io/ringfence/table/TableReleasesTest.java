@@ -83,6 +83,9 @@ class TableReleasesTest {
     }
 
     private void theColumnsAreAddedToTheTablesOfAnEarlierBuild() throws Exception {
+        assertThat(model.strings("SELECT position->>'layout' FROM ringfence_table_position"))
+                .as("the layout that abdd78a3 computes, whose leaders refill after any other")
+                .containsOnly("customer 1 0db38d69 with a handler");
         registration.close();
         model.execute(
                 """

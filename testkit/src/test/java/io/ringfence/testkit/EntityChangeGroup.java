@@ -23,6 +23,7 @@ import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.Repair;
 import io.ringfence.entity.internal.WholeState;
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.internal.table.Rows;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.testkit.EntityChangeTable.Row;
 import java.nio.file.Path;
@@ -70,6 +71,7 @@ public final class EntityChangeGroup implements AutoCloseable {
     }
 
     private void writesGoOnBeforeTheActivation(Row row) {
+        assertSameRowInATable(row.before(), row.after());
         assertState(row.after(), "idle", PLAIN);
         write(row.after(), "canary", PLAIN);
         write(row.before(), "earlier client", PLAIN);
@@ -77,6 +79,11 @@ public final class EntityChangeGroup implements AutoCloseable {
         if (row.inState()) {
             assertWaits(once(importing(row.after(), NEW)), row.name(), "ringfence activate");
         }
+    }
+
+    private static <S> void assertSameRowInATable(TableKind<S, ?> active, TableKind<?, ?> next) {
+        S state = active.state(PLAIN);
+        assertThat(Rows.of(next, active, state)).isEqualTo(Rows.of(active, active, state));
     }
 
     /** Imports the state as an export of that release shows it. */
