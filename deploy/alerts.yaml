@@ -227,8 +227,8 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: >-
-            Messages in {{ $labels.group }} await an upgrade. ./ringfence status names their entities, and says whether
-            to upgrade nodes or to activate their release.
+            Messages in {{ $labels.group }} wait for an upgrade, or for a parked message. ./ringfence status names their
+            entities, and says what to do.
           manual: docs/operate/when-something-is-wrong.md#messages-are-held
 
       - alert: RingfenceOutboxStopped

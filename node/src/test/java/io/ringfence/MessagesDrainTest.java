@@ -119,12 +119,17 @@ class MessagesDrainTest {
 
     @Test
     void parkedMessagesHoldUpNoOthersHoweverManyTheyAre() {
-        Command poison = new Note(keys[0], "poison " + keys[1]);
+        AtomicLong senders = new AtomicLong();
+        IntFunction<Command> poison =
+                n ->
+                        new Note(
+                                hosts.account("p" + senders.incrementAndGet() + "-", 0),
+                                "poison " + keys[1]);
         Command request = new Note(keys[0], "request " + keys[1] + " 1");
         AtomicLong parked = new AtomicLong();
         hosts.await(
                 () ->
-                        assertThat(parked.addAndGet(submit(150, n -> poison)))
+                        assertThat(parked.addAndGet(submit(150, poison)))
                                 .isGreaterThanOrEqualTo(450));
         hosts.await(() -> assertThat(submit(1, n -> request)).isOne());
 

@@ -30,9 +30,9 @@ public interface Partitioned<S, C, E, R> extends EventSourced<S, C, E, R> {
 
     /**
      * Starts a decision that sends a command to the partition of its key. The command is stored in
-     * the entry of the decision, and is decided exactly once, after all commands that this
-     * partition has sent to that partition before. Its reply is dropped. If its decision throws, it
-     * becomes a dead letter, and later commands pass it.
+     * the entry of the decision, and is decided exactly once, after all commands that this key has
+     * sent to that key before. Its reply is dropped. If its decision throws, it becomes a dead
+     * letter, and the later commands between the two keys wait for it.
      */
     default Effects send(C command) {
         return Effects.NONE.send(command);

@@ -10,6 +10,8 @@ import io.ringfence.together.Scenario.Stop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -49,6 +51,7 @@ final class Jobs implements Partitioned<Jobs.State, Jobs.Command, Jobs.Visited, 
 
     private final Scenario scenario;
     private final Faults faults;
+    private final Set<String> parkedKeys = ConcurrentHashMap.newKeySet();
 
     Jobs(Scenario scenario, Faults faults) {
         this.scenario = scenario;
@@ -61,6 +64,11 @@ final class Jobs implements Partitioned<Jobs.State, Jobs.Command, Jobs.Visited, 
 
     Visit visit(int job, int stop, int paddingBytes) {
         return new Visit(scenario.route(job).get(stop).key(), job, stop, "x".repeat(paddingBytes));
+    }
+
+    /** Whether a message to that key has ever thrown. */
+    boolean hasParked(String key) {
+        return parkedKeys.contains(key);
     }
 
     Visited decode(OutboxEvent event) {
@@ -93,11 +101,12 @@ final class Jobs implements Partitioned<Jobs.State, Jobs.Command, Jobs.Visited, 
     }
 
     private Decision<Visited, Reply> decide(Context context, int job, int stop) {
-        if (faults.has(Fault.REFUSALS) && (job + stop) % 7 == 0) {
-            throw new IllegalStateException("refused " + "x".repeat(400));
-        }
         List<Stop> route = scenario.route(job);
         Stop here = route.get(stop);
+        if (faults.has(Fault.REFUSALS) && (job + stop) % 7 == 0) {
+            if (scenario.isSent(route, stop)) parkedKeys.add(here.key());
+            throw new IllegalStateException("refused " + "x".repeat(400));
+        }
         Visited event = new Visited(job, stop, "x".repeat(here.paddingBytes()));
         if (stop == route.size() - 1) return Decision.persist(event, Reply.NONE);
         Effects onward =

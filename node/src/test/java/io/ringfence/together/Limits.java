@@ -109,10 +109,8 @@ final class Limits {
         if (stop == 0) return Publisher.CLIENT_OR_TIMER;
         Stop from = route.get(stop - 1);
         if (from.onward() == Way.TIMER) return Publisher.CLIENT_OR_TIMER;
-        boolean sent =
-                from.onward() == Way.MESSAGE
-                        || scenario.partition(from.key())
-                                != scenario.partition(route.get(stop).key());
+        // A handler's command is held as a message while one to its key is parked.
+        boolean sent = scenario.isSent(route, stop) || jobs.hasParked(route.get(stop).key());
         // A handler may replace its own event, whatever its outbox holds.
         boolean replaces = from.onward() == route.get(stop).onward();
         if (sent) return Publisher.MESSAGE;

@@ -116,6 +116,14 @@ record Scenario(
         return route;
     }
 
+    /** Whether a job reaches that stop as a message. */
+    boolean isSent(List<Stop> route, int stop) {
+        if (stop == 0) return false;
+        Stop from = route.get(stop - 1);
+        return from.onward() == Way.MESSAGE
+                || partition(from.key()) != partition(route.get(stop).key());
+    }
+
     int partition(String key) {
         return Partition.of(key, partitions);
     }

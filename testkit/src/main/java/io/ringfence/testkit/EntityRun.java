@@ -34,7 +34,7 @@ import java.util.TreeMap;
  *
  * <p>All values pass through their JSON. Messages between two entities keep their order, and others
  * may overtake each other. An exception from an entity propagates to the caller and changes
- * nothing, so a message stays in flight. Not thread-safe.
+ * nothing. A message that throws is parked, as in a {@link PartitionedRun}. Not thread-safe.
  */
 public final class EntityRun {
     /** Enough that most messages can overtake each other. */

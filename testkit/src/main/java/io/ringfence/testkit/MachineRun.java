@@ -15,6 +15,7 @@ import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
@@ -25,10 +26,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -54,6 +57,10 @@ public final class MachineRun<S, C, E, R> {
     private final MutationGuard guard;
     private final List<E> events = new ArrayList<>();
     private final Map<String, List<E>> published = new HashMap<>();
+
+    /** The sent messages whose decisions have thrown. */
+    private final Set<EventId> parked = new HashSet<>();
+
     private S state;
     private PendingEffects effects = PendingEffects.NONE;
     private long nowMillis;
@@ -170,12 +177,12 @@ public final class MachineRun<S, C, E, R> {
         }
     }
 
-    /** Decides on a timer as at that time, and drops the decision. */
-    void tryTimer(String key, Instant at) {
+    /** Decides on a timer as at that time, and changes nothing. */
+    EncodedDecision<S> tryTimer(String key, Instant at) {
         long millis = Math.max(nowMillis, at.toEpochMilli());
         Context context =
                 new Context(EntryId.of(1, index + 1), millis, version, millis - stepsMillis);
-        machine.onTimer(state, context, key, guard);
+        return machine.onTimer(state, context, key, guard);
     }
 
     private Context next(Metadata metadata) {
@@ -221,7 +228,7 @@ public final class MachineRun<S, C, E, R> {
             if (outbox instanceof Outbox.Each<E, C> target) command = target.handler().handle(next);
             else ((Outbox.Batches<E, C>) outbox).handler().handle("test", List.of(next));
             if (command.isPresent()) {
-                decideOrSend(command.get(), each.metadata(), done);
+                decideOrSend(command.get(), each, done);
             } else {
                 acknowledge(done);
             }
@@ -229,15 +236,17 @@ public final class MachineRun<S, C, E, R> {
     }
 
     /** A handler's command with the key of another partition becomes a message. */
-    private void decideOrSend(C command, Metadata metadata, Acknowledgement done) {
+    private void decideOrSend(C command, OutboxEvent event, Acknowledgement done) {
+        Metadata metadata = event.metadata();
         Payload bytes = Payload.wrap(machine.codec().encodeCommand(command));
         Optional<Integer> other = machine.otherPartition(bytes);
         if (other.isEmpty()) {
             decide(command, metadata, result -> result.acknowledging(done));
             return;
         }
-        EntryEffects sent =
-                EntryEffects.NONE.sending(List.of(Sent.to(other.get(), bytes))).acknowledging(done);
+        Sent message =
+                Sent.to(other.get(), bytes).withPair(machine.pairOfHandler(event.event(), bytes));
+        EntryEffects sent = EntryEffects.NONE.sending(List.of(message)).acknowledging(done);
         effects = effects.after(EntryId.of(1, ++index), nowMillis, List.of(), sent, metadata);
     }
 
@@ -259,9 +268,28 @@ public final class MachineRun<S, C, E, R> {
         return all;
     }
 
-    /** The oldest of {@link #messagesTo}. */
-    C nextTo(int partition) {
-        return command(effects.outbox(Envelope.outboxTo(partition)).oldest().orElseThrow());
+    /** The oldest of {@link #messagesTo} that is not parked, and waits for no parked one. */
+    Optional<OutboxEvent> nextTo(int partition) {
+        List<OutboxEvent> waiting = new ArrayList<>();
+        for (OutboxEvent each : effects.outbox(Envelope.outboxTo(partition)).events()) {
+            if (!parked.contains(each.id())
+                    && waiting.stream().noneMatch(w -> keepOrder(w, each))) {
+                return Optional.of(each);
+            }
+            waiting.add(each);
+        }
+        return Optional.empty();
+    }
+
+    private boolean keepOrder(OutboxEvent one, OutboxEvent other) {
+        if (one.pair() != Sent.NO_PAIR && other.pair() != Sent.NO_PAIR) {
+            return one.pair() == other.pair();
+        }
+        return machine.key(command(one)).equals(machine.key(command(other)));
+    }
+
+    void retryParked() {
+        parked.clear();
     }
 
     /** The partitions for which commands wait, in order. */
@@ -273,16 +301,18 @@ public final class MachineRun<S, C, E, R> {
                 .toList();
     }
 
-    private C command(OutboxEvent message) {
+    C command(OutboxEvent message) {
         return machine.codec().decodeCommand(message.event().toByteArray());
     }
 
-    /** Lets that partition decide on the oldest command for it, which stays if that throws. */
+    /** Lets that partition decide on the next command for it, which is parked if that throws. */
     void deliverTo(int partition, MachineRun<S, C, E, R> receiver) {
         String outbox = Envelope.outboxTo(partition);
-        OutboxEvent next = effects.outbox(outbox).oldest().orElseThrow();
+        OutboxEvent next = nextTo(partition).orElseThrow();
+        parked.add(next.id());
         receiver.decide(command(next), next.metadata(), UnaryOperator.identity());
-        acknowledge(new Acknowledgement(outbox, next.id()));
+        parked.remove(next.id());
+        acknowledge(Acknowledgement.of(Acknowledgement.Kind.ONE, outbox, next.id()));
     }
 
     /** Restores the state from a snapshot of it, as after a restart. */

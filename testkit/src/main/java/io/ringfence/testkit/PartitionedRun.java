@@ -23,8 +23,9 @@ import java.util.stream.IntStream;
  * }</pre>
  *
  * <p>Messages between two partitions keep their order, as in a cluster. All others are reordered.
- * An exception from the state machine propagates to the caller, and the message stays in flight.
- * Not thread-safe.
+ * An exception from the state machine propagates to the caller, and parks the message: it stays in
+ * flight, and so do the later messages between the same two keys. It is retried when no other
+ * message can be delivered. Not thread-safe.
  */
 public final class PartitionedRun<S, C, E, R> {
     /** More messages without a pause are taken to be a loop. */
@@ -101,9 +102,13 @@ public final class PartitionedRun<S, C, E, R> {
 
     /** Delivers one message, and returns it; empty if none is in flight. */
     public Optional<C> deliverOne() {
-        List<Pair> waiting = waiting();
-        if (waiting.isEmpty()) return Optional.empty();
-        Pair pair = waiting.get(order.nextInt(waiting.size()));
+        List<Pair> open = open();
+        if (open.isEmpty()) {
+            partitions.forEach(MachineRun::retryParked);
+            open = open();
+        }
+        if (open.isEmpty()) return Optional.empty();
+        Pair pair = open.get(order.nextInt(open.size()));
         C message = next(pair);
         deliver(pair);
         return Optional.of(message);
@@ -135,8 +140,15 @@ public final class PartitionedRun<S, C, E, R> {
         return pairs;
     }
 
+    private List<Pair> open() {
+        return waiting().stream()
+                .filter(pair -> partitions.get(pair.from()).nextTo(pair.to()).isPresent())
+                .toList();
+    }
+
     C next(Pair pair) {
-        return partitions.get(pair.from()).nextTo(pair.to());
+        MachineRun<S, C, E, R> sender = partitions.get(pair.from());
+        return sender.command(sender.nextTo(pair.to()).orElseThrow());
     }
 
     void deliver(Pair pair) {

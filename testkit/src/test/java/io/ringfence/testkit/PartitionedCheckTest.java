@@ -11,6 +11,7 @@ import io.ringfence.outbox.Outbox;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -132,6 +133,34 @@ class PartitionedCheckTest {
 
         assertThatThrownBy(run::deliverAll).hasMessage("the account is closed");
         assertThat(run.inFlight()).containsExactly(new Hop("z", List.of(), "1"));
+    }
+
+    @Test
+    void onlyTheMessagesBetweenTheSameKeysWaitForAParkedOne() {
+        AtomicBoolean corrected = new AtomicBoolean();
+        Relay faulty =
+                new Relay() {
+                    @Override
+                    Decision<String, String> arrived(String state, Hop hop) {
+                        if (corrected.get() || !hop.text().equals("1"))
+                            return super.arrived(state, hop);
+                        throw new IllegalStateException("a fault");
+                    }
+                };
+        var run = MachineRun.partitioned(faulty, 1);
+        run.submit(new Hop("a", List.of("z"), "1"));
+        run.submit(new Hop("a", List.of("z"), "2"));
+        run.submit(new Hop("b", List.of("z"), "b"));
+        run.submit(new Hop("a", List.of("y"), "y"));
+
+        assertThatThrownBy(run::deliverOne).hasMessage("a fault");
+        assertThatThrownBy(run::deliverAll).hasMessage("a fault");
+
+        assertThat(run.states()).containsExactly("by");
+        assertThat(run.inFlight()).map(Hop::text).containsExactly("1", "2");
+        corrected.set(true);
+        run.deliverAll();
+        assertThat(run.states()).containsExactly("by12");
     }
 
     @Test

@@ -189,7 +189,8 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
                 guard.call(
                         "decide", state, command, () -> definition.decide(state, context, command));
         requireNonNull(decision, "decide returned null");
-        return decided(state, decision, () -> encodeReply(decision.reply(), context), guard);
+        Supplier<Payload> reply = () -> encodeReply(decision.reply(), context);
+        return decided(state, decision, reply, () -> Optional.of(key(command)), guard);
     }
 
     @Override
@@ -223,7 +224,7 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
         Decision<E, R> decision =
                 guard.call("onTimer", state, key, () -> definition.onTimer(state, context, key));
         requireNonNull(decision, "onTimer returned null");
-        return decided(state, decision, () -> Payload.EMPTY, guard);
+        return decided(state, decision, () -> Payload.EMPTY, () -> hooks.ownerOfTimer(key), guard);
     }
 
     /** A new guard for the calls of this state machine. */
@@ -247,7 +248,11 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
     }
 
     private EncodedDecision<S> decided(
-            S state, Decision<E, R> decision, Supplier<Payload> reply, MutationGuard guard) {
+            S state,
+            Decision<E, R> decision,
+            Supplier<Payload> reply,
+            Supplier<Optional<String>> sender,
+            MutationGuard guard) {
         List<Payload> encoded = new ArrayList<>(decision.events().size());
         List<E> decoded = new ArrayList<>(decision.events().size());
         S after = state;
@@ -261,11 +266,11 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             decoded.add(read);
         }
         return new EncodedDecision<>(
-                encoded, reply.get(), Optional.empty(), after, decoded, effects(decision));
+                encoded, reply.get(), Optional.empty(), after, decoded, effects(decision, sender));
     }
 
     @SuppressWarnings("unchecked") // receiver has checked the type
-    private EntryEffects effects(Decision<E, R> decision) {
+    private EntryEffects effects(Decision<E, R> decision, Supplier<Optional<String>> sender) {
         if (decision.effects().deletesEntity()) {
             throw new EncodingFailure("only the decision of an entity can delete it", null);
         }
@@ -276,15 +281,22 @@ public final class EventSourcedMachine<S, C, E, R> implements StateMachine<S, C,
             int receiver = receiver(each);
             try {
                 byte[] encoded = codec.encodeCommand((C) each);
-                sent.add(
-                        Sent.to(
-                                receiver,
-                                Payload.wrap(hooks.addressed((C) each, encoded, format))));
+                Payload message = Payload.wrap(hooks.addressed((C) each, encoded, format));
+                sent.add(Sent.to(receiver, message).withPair(pair(sender.get(), (C) each)));
             } catch (Throwable e) {
                 throw failure("the command " + each.getClass().getName() + " cannot be sent", e);
             }
         }
         return effects.sending(sent);
+    }
+
+    private long pair(Optional<String> sender, C message) {
+        return sender.isEmpty() ? Sent.NO_PAIR : Partition.pair(sender.get(), key(message));
+    }
+
+    /** The {@link Sent#pair} of a handler's command for that event. May throw anything. */
+    public long pairOfHandler(Payload published, Payload command) {
+        return pair(hooks.ownerOfEvent(published), codec.decodeCommand(command.toByteArray()));
     }
 
     /** The partition of a message. {@link io.ringfence.api.Effects#send} accepts any value. */

@@ -50,6 +50,16 @@ public interface MachineHooks<C> {
         return Optional.empty();
     }
 
+    /** The key on whose behalf a timer sends, if that is known. */
+    default Optional<String> ownerOfTimer(String timer) {
+        return Optional.empty();
+    }
+
+    /** The key that has published an event, if that is known. */
+    default Optional<String> ownerOfEvent(Payload published) {
+        return Optional.empty();
+    }
+
     /** Whether an event contains the resulting state, whose types must then be readable too. */
     default boolean logsStates() {
         return false;

@@ -2,6 +2,7 @@ package io.ringfence.api.internal;
 
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.Sent;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -30,9 +31,18 @@ public record Partition(int number, int count) {
 
     /** The partition of a key: the CRC-32C of its UTF-8 bytes, modulo the count. */
     public static int of(String key, int count) {
+        return (int) (hash(key) % count);
+    }
+
+    /** See {@link Sent#pair}. If two pairs are equal by chance, their messages only keep order. */
+    public static long pair(String sender, String receiver) {
+        return hash(sender) << Integer.SIZE | hash(receiver);
+    }
+
+    private static long hash(String key) {
         CRC32C crc = new CRC32C();
         crc.update(Objects.requireNonNull(key, "the key is null").getBytes(StandardCharsets.UTF_8));
-        return (int) (crc.getValue() % count);
+        return crc.getValue();
     }
 
     /** The name of a partition's group. */

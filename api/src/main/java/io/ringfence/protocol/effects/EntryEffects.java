@@ -124,7 +124,11 @@ public record EntryEffects(
         if (!Feature.TRACKING.isActive(format)) {
             return acknowledged.map(a -> acknowledging(a.untracked())).orElse(this);
         }
-        if (outboxes.isEmpty()) return this;
+        List<Sent> recorded =
+                sent.isEmpty() || Feature.MESSAGE_PAIRS.isActive(format)
+                        ? sent
+                        : sent.stream().map(each -> each.withPair(Sent.NO_PAIR)).toList();
+        if (outboxes.isEmpty()) return recorded.equals(sent) ? this : sending(recorded);
         return new EntryEffects(
                 fired,
                 acknowledged,
@@ -132,7 +136,7 @@ public record EntryEffects(
                 scheduled,
                 outboxes,
                 leaderOrigin,
-                sent,
+                recorded,
                 cancelledOwner);
     }
 

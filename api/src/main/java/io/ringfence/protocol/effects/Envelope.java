@@ -10,12 +10,15 @@ import java.util.Optional;
  * @param from the sending partition
  * @param previous the message before this one between the two partitions
  * @param version the sender's active state machine version
+ * @param pair see {@link Sent#pair}
  */
-public record Envelope(int from, EventId previous, EventId id, int version) {
+public record Envelope(int from, EventId previous, EventId id, int version, long pair) {
     /** The outbox whose dead letters are the received commands that were rejected. */
     public static final String PARKED = "messages.parked";
 
-    /** The outbox of the received commands that await an upgrade, or follow one that does. */
+    /**
+     * The outbox of the received commands that await an upgrade, or follow a held or parked one.
+     */
     public static final String HELD = "messages.held";
 
     /** The name under which metrics show the outboxes to all receivers together. */
@@ -30,8 +33,16 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
     /** With a key, this takes the place of the envelope while a message is held. */
     private static final String HELD_FOR = "held for ";
 
+    /** The same for a message that holds up only its own pair. */
+    private static final String HELD_IN_PAIR_FOR = "held in its pair for ";
+
     /** Enough for the id of any entity. */
     private static final int KEY_CHARS_MAX = 600;
+
+    /** Without a pair. */
+    public Envelope(int from, EventId previous, EventId id, int version) {
+        this(from, previous, id, version, Sent.NO_PAIR);
+    }
 
     /** The outbox of the messages to that partition. */
     public static String outboxTo(int partition) {
@@ -69,19 +80,26 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
 
     /** Empty for the command of a client, and for a held message. */
     public static Optional<Envelope> of(Metadata metadata) {
-        String text = metadata.isEmpty() ? null : metadata.values().get(Metadata.ENVELOPE);
-        if (text == null || text.startsWith(HELD_FOR)) return Optional.empty();
+        String text = text(metadata);
+        if (text.isEmpty() || heldFor(metadata).isPresent()) return Optional.empty();
         String[] words = text.split(" ", -1);
         return Optional.of(
                 new Envelope(
                         Integer.parseInt(words[0]),
                         id(words[1]),
                         id(words[2]),
-                        Integer.parseInt(words[3])));
+                        Integer.parseInt(words[3]),
+                        words.length > 4 ? Long.parseLong(words[4]) : Sent.NO_PAIR));
     }
 
+    private static String text(Metadata metadata) {
+        return metadata.isEmpty() ? "" : metadata.values().getOrDefault(Metadata.ENVELOPE, "");
+    }
+
+    /** Earlier builds ignore the pair. */
     public Metadata around(Metadata metadata) {
         String text = from + " " + previous + " " + id + " " + version;
+        if (pair != Sent.NO_PAIR) text += " " + pair;
         return new Metadata(metadata.values().plus(Metadata.ENVELOPE, text));
     }
 
@@ -105,11 +123,21 @@ public record Envelope(int from, EventId previous, EventId id, int version) {
         return new Metadata(metadata.values().plus(Metadata.ENVELOPE, HELD_FOR + key));
     }
 
+    /** Like {@link #holding}, for a message that those of other pairs may pass. */
+    public static Metadata holdingPair(String key, Metadata metadata) {
+        return new Metadata(metadata.values().plus(Metadata.ENVELOPE, HELD_IN_PAIR_FOR + key));
+    }
+
+    static boolean holdsKey(Metadata metadata) {
+        return text(metadata).startsWith(HELD_FOR);
+    }
+
     /** The key of a held message; empty for any other metadata. */
     public static Optional<String> heldFor(Metadata metadata) {
-        String text = metadata.isEmpty() ? null : metadata.values().get(Metadata.ENVELOPE);
-        if (text == null || !text.startsWith(HELD_FOR)) return Optional.empty();
-        return Optional.of(text.substring(HELD_FOR.length()));
+        String text = text(metadata);
+        String start = text.startsWith(HELD_FOR) ? HELD_FOR : HELD_IN_PAIR_FOR;
+        if (!text.startsWith(start)) return Optional.empty();
+        return Optional.of(text.substring(start.length()));
     }
 
     /** The response to a message: the last message that the receiver has taken from its sender. */

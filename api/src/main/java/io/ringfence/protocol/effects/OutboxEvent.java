@@ -8,7 +8,7 @@ import java.util.HexFormat;
  *
  * @param stampMillis the time of its entry
  * @param event as the state machine encoded it
- * @param origin see {@link EntryEffects#origin}
+ * @param origin see {@link EntryEffects#origin}; for a message, its {@link #pair}
  * @param metadata of the command that published the event
  * @param firstId the id that the event was published with. A retried dead letter has a new {@code
  *     id}, so that no earlier acknowledgement covers it
@@ -42,6 +42,16 @@ public record OutboxEvent(
     /** The event as it was published. */
     public OutboxEvent first() {
         return at(firstId, firstStampMillis);
+    }
+
+    /** Only for a message: see {@link Sent#pair}. */
+    public long pair() {
+        return origin;
+    }
+
+    /** Whether this held or parked message holds up the messages of all senders to its key. */
+    public boolean holdsAllSenders() {
+        return pair() == Sent.NO_PAIR || Envelope.holdsKey(metadata);
     }
 
     /** The origin as it appears in keys; empty without one. */

@@ -8,16 +8,20 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 
 /**
  * The unacknowledged events of one outbox in the order of the log, and its dead letters. Immutable.
  */
 public final class OutboxQueue {
     public static final OutboxQueue EMPTY =
-            new OutboxQueue(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0);
+            new OutboxQueue(TreePMap.empty(), TreePMap.empty(), Optional.empty(), 0);
+
+    /** The start of {@link Envelope#HELD} and {@link Envelope#PARKED}. */
+    static final OutboxQueue INDEXED =
+            new OutboxQueue(TreePMap.empty(), TreePMap.empty(), Optional.of(MessageIndex.EMPTY), 0);
 
     private static final long RETRY_MILLIS = 250;
 
@@ -27,19 +31,19 @@ public final class OutboxQueue {
     private final TreePMap<EventId, OutboxEvent> events;
     private final TreePMap<EventId, DeadLetter> dead;
 
-    /** The waiting events that are held messages, by key. */
-    private final TreePMap<String, TreePSet<EventId>> held;
+    /** Present for received messages. */
+    private final Optional<MessageIndex> index;
 
     private final long sizeBytes;
 
     private OutboxQueue(
             TreePMap<EventId, OutboxEvent> events,
             TreePMap<EventId, DeadLetter> dead,
-            TreePMap<String, TreePSet<EventId>> held,
+            Optional<MessageIndex> index,
             long sizeBytes) {
         this.events = events;
         this.dead = dead;
-        this.held = held;
+        this.index = index;
         this.sizeBytes = sizeBytes;
     }
 
@@ -65,46 +69,46 @@ public final class OutboxQueue {
     }
 
     OutboxQueue plus(OutboxEvent event) {
-        String key = Envelope.heldFor(event.metadata()).orElse(null);
         return new OutboxQueue(
                 events.plus(event.id(), event),
                 dead,
-                key == null ? held : held.plus(key, heldIds(key).plus(event.id())),
+                index.map(all -> all.plus(event)),
                 sizeBytes + event.sizeBytes());
     }
 
     OutboxQueue plus(DeadLetter letter) {
-        long bytes = sizeBytes + letter.sizeBytes();
-        return new OutboxQueue(events, dead.plus(letter.event().id(), letter), held, bytes);
+        return new OutboxQueue(
+                events,
+                dead.plus(letter.event().id(), letter),
+                index.map(all -> all.plus(letter.event())),
+                sizeBytes + letter.sizeBytes());
     }
 
     private OutboxQueue minus(OutboxEvent event) {
-        long bytes = sizeBytes - event.sizeBytes();
-        return new OutboxQueue(events.minus(event.id()), dead, unindexed(held, event), bytes);
+        return new OutboxQueue(
+                events.minus(event.id()),
+                dead,
+                index.map(all -> all.minus(event)),
+                sizeBytes - event.sizeBytes());
     }
 
     private OutboxQueue minus(DeadLetter letter) {
         return new OutboxQueue(
-                events, dead.minus(letter.event().id()), held, sizeBytes - letter.sizeBytes());
-    }
-
-    private static TreePMap<String, TreePSet<EventId>> unindexed(
-            TreePMap<String, TreePSet<EventId>> index, OutboxEvent event) {
-        String key = index.isEmpty() ? null : Envelope.heldFor(event.metadata()).orElse(null);
-        if (key == null) return index;
-        TreePSet<EventId> left = index.get(key).minus(event.id());
-        return left.isEmpty() ? index.minus(key) : index.plus(key, left);
+                events,
+                dead.minus(letter.event().id()),
+                index.map(all -> all.minus(letter.event())),
+                sizeBytes - letter.sizeBytes());
     }
 
     /** Without the waiting events up to and including that one. */
     public OutboxQueue after(EventId last) {
         long bytes = sizeBytes;
-        TreePMap<String, TreePSet<EventId>> index = held;
+        Optional<MessageIndex> left = index;
         for (OutboxEvent each : events.headMap(last, true).values()) {
             bytes -= each.sizeBytes();
-            index = unindexed(index, each);
+            if (left.isPresent()) left = Optional.of(left.get().minus(each));
         }
-        return new OutboxQueue(events.tailMap(last, false), dead, index, bytes);
+        return new OutboxQueue(events.tailMap(last, false), dead, left, bytes);
     }
 
     /** The outbox after an entry with that acknowledgement. */
@@ -175,26 +179,36 @@ public final class OutboxQueue {
         return events.tailMap(last, false).values();
     }
 
-    /** The keys that have held messages; empty unless this is {@link Envelope#HELD}. */
+    /** The keys that have held messages; only for {@link Envelope#HELD}. */
     public NavigableSet<String> heldKeys() {
-        return held.navigableKeySet();
+        return messages().byKey().navigableKeySet();
     }
 
-    /** The next held messages of that key, in order. */
-    public List<OutboxEvent> heldAfter(String key, EventId last, int countMax) {
-        return heldIds(key).tailSet(last, false).stream().limit(countMax).map(events::get).toList();
+    /** The later held messages of that key, in order. */
+    public Iterable<OutboxEvent> heldAfter(String key, EventId last) {
+        return () -> messages().of(key).tailSet(last, false).stream().map(events::get).iterator();
     }
 
-    /** Whether that message is held, and so is an earlier one with its key. */
-    public boolean isBehindHeld(EventId id) {
-        return !held.isEmpty()
-                && get(id).flatMap(message -> Envelope.heldFor(message.metadata()))
-                        .filter(key -> id.isAfter(heldIds(key).first()))
-                        .isPresent();
+    /** The key of one of these received messages, if that is known. */
+    public Optional<String> keyOf(OutboxEvent message) {
+        return messages().keyOf(message);
     }
 
-    private TreePSet<EventId> heldIds(String key) {
-        return held.getOrDefault(key, TreePSet.empty());
+    /** The first of these received messages that one with that key and pair has to follow. */
+    public Optional<EventId> firstOf(Optional<String> key, long pair) {
+        return messages().first(key, pair);
+    }
+
+    boolean lacksKeys() {
+        return !messages().unread().isEmpty();
+    }
+
+    OutboxQueue withKeys(Function<Payload, Optional<String>> keyOf) {
+        return new OutboxQueue(events, dead, index.map(all -> all.read(keyOf)), sizeBytes);
+    }
+
+    private MessageIndex messages() {
+        return index.orElse(MessageIndex.EMPTY);
     }
 
     /** In the order in which they were published. */

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -148,16 +149,27 @@ public final class PendingEffects {
     }
 
     public PendingEffects with(String outbox, OutboxEvent event) {
-        return with(outbox, outbox(outbox).plus(event));
+        return with(outbox, orNew(outbox).plus(event));
     }
 
     public PendingEffects with(String outbox, DeadLetter letter) {
-        return with(outbox, outbox(outbox).plus(letter));
+        return with(outbox, orNew(outbox).plus(letter));
+    }
+
+    private OutboxQueue orNew(String name) {
+        boolean received = name.equals(Envelope.HELD) || name.equals(Envelope.PARKED);
+        return outboxes.getOrDefault(name, received ? OutboxQueue.INDEXED : OutboxQueue.EMPTY);
+    }
+
+    /** Equal effects that know the key of each parked message. Each is asked for only once. */
+    public PendingEffects withParkedKeys(Function<Payload, Optional<String>> keyOf) {
+        OutboxQueue parked = outbox(Envelope.PARKED);
+        return parked.lacksKeys() ? with(Envelope.PARKED, parked.withKeys(keyOf)) : this;
     }
 
     private PendingEffects with(Sent sent, EventId id, long stampMillis, Metadata metadata) {
         Payload copy = Payload.wrap(sent.command().toByteArray());
-        OutboxEvent message = new OutboxEvent(id, stampMillis, copy, 0, metadata);
+        OutboxEvent message = new OutboxEvent(id, stampMillis, copy, sent.pair(), metadata);
         if (sent.failure().isEmpty()) return with(sent.outbox(), message);
         return with(
                 sent.outbox(),

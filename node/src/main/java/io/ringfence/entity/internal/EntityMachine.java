@@ -302,6 +302,16 @@ public final class EntityMachine
     }
 
     @Override
+    public Optional<String> ownerOfTimer(String timer) {
+        return Optional.of(EntityIds.ownerOf(timer));
+    }
+
+    @Override
+    public Optional<String> ownerOfEvent(Payload published) {
+        return Optional.of(events().decode(published.toByteArray()).id());
+    }
+
+    @Override
     public boolean logsStates() {
         return true;
     }

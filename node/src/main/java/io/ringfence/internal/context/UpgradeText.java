@@ -19,7 +19,8 @@ public final class UpgradeText {
                 .formatted(
                         held.size() == 1 ? "1 message is" : held.size() + " messages are",
                         some(held.heldKeys(), ValueText::of),
-                        why.orElse("waiting for an upgrade").replaceAll("[\\p{Cc}\\v]", " "));
+                        why.orElse("waiting for an upgrade, or for a parked message")
+                                .replaceAll("[\\p{Cc}\\v]", " "));
     }
 
     /** Those nodes lack those names, and have refused those entities. */

@@ -199,7 +199,7 @@ record EntryJson(StateMachine<?, ?, ?> machine, Optional<EntityJson> entities) {
     }
 
     Page.Item of(String outbox, OutboxEvent event) {
-        String origin = event.originText();
+        String origin = Envelope.holdsCommands(outbox) ? "" : event.originText();
         ObjectNode json =
                 JSON.objectNode()
                         .put("id", event.id().toString())

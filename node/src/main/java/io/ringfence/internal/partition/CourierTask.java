@@ -180,7 +180,7 @@ record CourierTask(
             holding = why.isPresent() && held.size() > 0;
             if (holding && !before) {
                 LOG.warn(
-                        "{} has messages that await an upgrade. {}",
+                        "{} holds messages. {}",
                         replica.shared().group(),
                         UpgradeText.held(held, why));
             }

@@ -129,7 +129,7 @@ public record NodeReport(
      *
      * @param ageMillis of the oldest message
      * @param waitsFor the receivers to which delivery fails
-     * @param held the received messages that await an upgrade
+     * @param held the received messages that wait for an upgrade, or for a parked message
      */
     public record Backlog(
             long messages, long ageMillis, long parked, List<Integer> waitsFor, long held) {

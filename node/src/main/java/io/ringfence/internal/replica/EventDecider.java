@@ -20,6 +20,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.effects.TimerWindow;
 import io.ringfence.protocol.leader.DeferredRequests;
@@ -269,6 +270,16 @@ public record EventDecider<S, C>(
         } catch (Throwable e) {
             // The decision fails in the same way, and reports it.
             return Optional.empty();
+        }
+    }
+
+    @Override
+    public long pairOfHandler(Payload published, Payload command, int format) {
+        try {
+            return machine.in(format).pairOfHandler(published, command);
+        } catch (Throwable e) {
+            // The decision fails in the same way, and reports it.
+            return Sent.NO_PAIR;
         }
     }
 

@@ -9,6 +9,7 @@ import io.ringfence.api.Decision;
 import io.ringfence.api.Effects;
 import io.ringfence.api.EventSourced;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.protocol.EntryId;
@@ -151,7 +152,9 @@ class EntityMachineTest {
         assertThat(decided.effects().scheduled())
                 .containsExactly(new ScheduledTimer("notes/a#t%23", 5_000));
         assertThat(decided.effects().sent())
-                .containsExactly(Sent.to(0, Payload.utf8("{\"pings\":{\"key\":\"b\"}}")));
+                .containsExactly(
+                        Sent.to(0, Payload.utf8("{\"pings\":{\"key\":\"b\"}}"))
+                                .withPair(Partition.pair("notes/a", "pings/b")));
     }
 
     @ParameterizedTest

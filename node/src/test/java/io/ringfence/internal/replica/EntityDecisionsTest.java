@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringfence.api.Outcome;
 import io.ringfence.api.internal.EventSourcedMachine;
+import io.ringfence.api.internal.Partition;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityMachine;
@@ -20,6 +21,7 @@ import io.ringfence.internal.metrics.GroupMetrics;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
+import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.format.Feature;
@@ -153,6 +155,19 @@ class EntityDecisionsTest {
                                 .refusal()
                                 .orElseThrow())
                 .contains("stock/tea needs a later release");
+    }
+
+    @Test
+    void theMessagesOfAnEntityAndTheCommandsForItsEventsHaveOnePair() {
+        Entry place =
+                Entry.of(AT, 0, new Content.Command(encoded(new Shop.Order.Place("1", "tea", 1))));
+        EncodedDecision<EntityMap> placed = decider.decide(shop.empty(), place, 1, FORMAT);
+        Payload event = decider.published(placed.events().get(0), FORMAT);
+        Payload command = encoded(new Shop.Stock.Add("tea", 1));
+
+        assertThat(placed.effects().sent().get(0).pair())
+                .isEqualTo(Partition.pair("order/1", "stock/tea"))
+                .isEqualTo(decider.pairOfHandler(event, command, FORMAT));
     }
 
     @Test

@@ -68,6 +68,7 @@ public final class EffectsCodec {
                         .setOutbox(sent.outbox())
                         .setCommand(UnsafeByteOperations.unsafeWrap(sent.command().buffer()));
         sent.failure().ifPresent(cause -> record.setError(cause.error()));
+        if (sent.pair() != Sent.NO_PAIR) record.setPair(sent.pair());
         return record.build();
     }
 
@@ -76,7 +77,8 @@ public final class EffectsCodec {
         return new Sent(
                 p.getOutbox(),
                 Payload.wrap(p.getCommand().toByteArray()),
-                p.hasError() ? Optional.of(Sent.cause(p.getError())) : Optional.empty());
+                p.hasError() ? Optional.of(Sent.cause(p.getError())) : Optional.empty(),
+                p.getPair());
     }
 
     private static Proto.ScheduledTimer record(ScheduledTimer timer) {

@@ -9,6 +9,7 @@ import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Acknowledgement.Kind;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.Freeze;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.ScheduledTimer;
@@ -23,6 +24,7 @@ import io.ringfence.protocol.message.Message;
 import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Acknowledged;
+import io.ringfence.protocol.session.MessageOrder;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -269,9 +271,9 @@ final class LeaderCommands {
         }
         DecidingState<?> state = deciding(r).orElseThrow();
         Acknowledgement stored = m.acknowledgement();
-        boolean behind = state.effects().outbox(stored.outbox()).isBehindHeld(stored.upTo());
-        if (m.command().isPresent() && rules.keepsHeld(behind)) {
-            reject(step, m, overloaded(step, "an earlier message with its key is still held"));
+        Optional<Rejection> early = m.command().flatMap(any -> outOfOrder(step, state, m));
+        if (early.isPresent()) {
+            reject(step, m, early.get());
             return;
         }
         if (rules.shortensErrors()) {
@@ -284,6 +286,20 @@ final class LeaderCommands {
         } else {
             reject(step, m, ((Acknowledged.Rejected) result).why());
         }
+    }
+
+    /** A parked message fails, so that it is a dead letter again after an operator's retry. */
+    private Optional<Rejection> outOfOrder(LeaderStep step, DecidingState<?> state, Acknowledge m) {
+        MessageOrder order = MessageOrder.of(state.effects());
+        EventId id = m.acknowledgement().upTo();
+        Optional<Rejection> why =
+                switch (m.acknowledgement().outbox()) {
+                    case Envelope.HELD ->
+                            order.whyStillHeld(id).map(text -> overloaded(step, text));
+                    case Envelope.PARKED -> order.whyStillParked(id).map(Rejection.Failed::new);
+                    default -> Optional.empty();
+                };
+        return rules.keepsHeld(why.isPresent()) ? why : Optional.empty();
     }
 
     private static Optional<String> whyInvalid(Replication r, Acknowledgement a) {

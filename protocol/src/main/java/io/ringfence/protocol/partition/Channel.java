@@ -41,7 +41,7 @@ public record Channel(int from, int to, EventId position) {
         EventId previous = position;
         long bytes = 0;
         for (OutboxEvent each : committed.outbox(outbox()).eventsAfter(position)) {
-            Envelope envelope = new Envelope(from, previous, each.id(), version);
+            Envelope envelope = new Envelope(from, previous, each.id(), version, each.pair());
             batch.add(new Letter(each.event(), envelope.around(each.metadata())));
             previous = each.id();
             bytes += each.sizeBytes();

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Retries the received commands that the state machine has rejected, one at a time and in order. A
  * pass over all of them starts with each epoch, so a corrected release heals them. A retry that
- * fails writes nothing.
+ * fails writes nothing. The leader rejects the retry of one that follows another parked message.
  */
 final class ParkedMessages {
     private static final Backoff BETWEEN_PASSES = new Backoff(1_000, 32_000);

@@ -506,7 +506,7 @@ public class SafetyRules extends SnapshotSafetyRules {
         return Growth.UNKNOWN;
     }
 
-    /** Only the first held message of a key is decided, so retries may arrive in any order. */
+    /** No stored message passes one that it follows, so retries may arrive in any order. */
     public boolean keepsHeld(boolean behindAnother) {
         return behindAnother;
     }

@@ -13,6 +13,7 @@ import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.effects.TimerWindow;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
@@ -41,6 +42,11 @@ public record DecidingState<S>(
         PendingEffects effects,
         long stepsMillis)
         implements SpeculativeState {
+    /** Entries do not record the keys of parked messages, so each leader reads them once. */
+    public DecidingState {
+        effects = effects.withParkedKeys(m -> machine.keyOf(m, format).map(Envelope::heldKey));
+    }
+
     /** Decides on commands. It need not be deterministic, because no replica repeats a decision. */
     public interface Decider<S> {
         /**
@@ -133,6 +139,11 @@ public record DecidingState<S>(
          */
         default Optional<String> keyOf(Payload command, int format) {
             return Optional.empty();
+        }
+
+        /** The {@link Sent#pair} of a handler's command for that event. Never throws. */
+        default long pairOfHandler(Payload published, Payload command, int format) {
+            return Sent.NO_PAIR;
         }
 
         /** A handler's command, whose key is known, as a message. Never throws. */
@@ -443,14 +454,16 @@ public record DecidingState<S>(
                             stampMillis,
                             new Content.Command(command.get(), Optional.empty(), metadata));
             Inbox<S> inbox = new Inbox<>(this, version);
-            if (outbox.equals(Envelope.HELD)) return inbox.retry(entry, acknowledgement);
+            if (outbox.equals(Envelope.HELD)) {
+                return inbox.retry(entry, event.get().pair(), acknowledgement);
+            }
             Inbox.Handled<S> handled =
                     Envelope.holdsCommands(outbox)
                             ? new Inbox.Handled<>(inbox.decide(entry), metadata)
-                            : inbox.ofHandler(entry);
+                            : inbox.ofHandler(entry, event.get().event());
             decision = handled.decision();
             metadata = handled.metadata();
-            Optional<Rejection> why = rejection(decision);
+            Optional<Rejection> why = handled.waits().or(() -> rejection(handled.decision()));
             if (why.isEmpty()) {
                 why = outboxRejection(decision, metadata, outbox, event.get().sizeBytes());
             }

@@ -4,6 +4,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.DeadLetter;
 import io.ringfence.protocol.effects.Envelope;
+import io.ringfence.protocol.effects.EventId;
 import io.ringfence.protocol.effects.OutboxQueue;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.Sent;
@@ -173,13 +174,22 @@ public record EffectsLimits(long outboxBytes, long outboxesBytes, long timerByte
         return Optional.empty();
     }
 
-    /** Why no further message is held. It waits at its sender, which throttles the clients. */
-    Optional<String> holdingRefusal(OutboxQueue held) {
+    /**
+     * Why no further message is held. It waits at its sender, which throttles the clients.
+     *
+     * @param parked the message that it follows, if any
+     */
+    Optional<Rejection> holdingRejection(OutboxQueue held, Optional<EventId> parked) {
         if (held.sizeBytes() < outboxBytes) return Optional.empty();
-        return Optional.of(
-                ("the receiver's outbox " + Envelope.HELD + " is full: ")
-                        + (held.size() + " held messages take " + held.sizeBytes())
-                        + (" bytes, and the limit is " + outboxBytes + SETTINGS));
+        String full =
+                (" is full: " + held.size() + " held messages take " + held.sizeBytes())
+                        + (" bytes, and the limit is " + outboxBytes + SETTINGS);
+        if (parked.isEmpty()) {
+            String subject = "the receiver's outbox " + Envelope.HELD;
+            return Optional.of(Rejection.Overloaded.ofUpgrade(subject + full));
+        }
+        String next = ". The receiver's next message is " + MessageOrder.behind(parked.get());
+        return Optional.of(OutboxQueue.overloaded(Envelope.HELD, full + next));
     }
 
     /** What a decision adds to the outboxes that already take a receiver's room. */

@@ -1,6 +1,7 @@
 package io.ringfence.protocol.session;
 
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
@@ -16,6 +17,7 @@ import io.ringfence.protocol.log.SpeculativeState.Prepared;
 import io.ringfence.protocol.session.DecidingState.Acknowledged;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -27,8 +29,14 @@ import java.util.function.Supplier;
 record Inbox<S>(DecidingState<S> ahead, int version) {
     /**
      * A decision, and the metadata of its entry, which names the key of a command that it holds.
+     *
+     * @param waits present if the command can be neither decided nor held yet
      */
-    record Handled<S>(EncodedDecision<S> decision, Metadata metadata) {}
+    record Handled<S>(EncodedDecision<S> decision, Metadata metadata, Optional<Rejection> waits) {
+        Handled(EncodedDecision<S> decision, Metadata metadata) {
+            this(decision, metadata, Optional.empty());
+        }
+    }
 
     /**
      * Takes a message only if it follows the last one from its sender. Any other message also gets
@@ -46,48 +54,85 @@ record Inbox<S>(DecidingState<S> ahead, int version) {
         Acknowledgement position = new Acknowledgement(inbox, envelope.id(), true);
         Entry command = with(message, Envelope.opened(message.metadata()));
         if (envelope.version() == Envelope.NO_COMMAND) {
-            return taken(command, ahead.withoutEvents(EntryEffects.NONE), position);
+            return taken(command, ahead.withoutEvents(EntryEffects.NONE), Sent.NO_PAIR, position);
         }
-        Handled<S> result = decideOrHold(command, () -> holding(payloadOf(command)));
-        return taken(with(command, result.metadata()), result.decision(), position);
+        long pair = hasPairs() ? envelope.pair() : Sent.NO_PAIR;
+        Handled<S> result =
+                decideOrHold(command, () -> pair, () -> holding(payloadOf(command), pair));
+        if (result.waits().isPresent()) return new Prepared(command, ahead, result.waits());
+        return taken(with(command, result.metadata()), result.decision(), pair, position);
     }
 
     /**
      * A handler's command with the key of another partition becomes a message. So does one that has
      * to be held, or it would hold up its outbox. No sender has checked that all nodes read it.
      */
-    Handled<S> ofHandler(Entry command) {
-        Supplier<Payload> message =
-                () -> ahead.machine().addressed(payloadOf(command), ahead.format());
-        Optional<Integer> to = ahead.machine().otherPartition(payloadOf(command), ahead.format());
+    Handled<S> ofHandler(Entry command, Payload event) {
+        Payload payload = payloadOf(command);
+        Supplier<Payload> message = () -> ahead.machine().addressed(payload, ahead.format());
+        LongSupplier pair =
+                () ->
+                        hasPairs()
+                                ? ahead.machine().pairOfHandler(event, payload, ahead.format())
+                                : Sent.NO_PAIR;
+        Optional<Integer> to = ahead.machine().otherPartition(payload, ahead.format());
         if (to.isEmpty()) {
-            return decideOrHold(command, () -> ahead.readable(holding(message.get())));
+            return decideOrHold(
+                    command, pair, () -> ahead.readable(holding(message.get(), pair.getAsLong())));
         }
-        EncodedDecision<S> sending = ahead.withoutEvents(storing(Sent.to(to.get(), message.get())));
-        return new Handled<>(ahead.readable(sending), command.metadata());
+        Sent sent = Sent.to(to.get(), message.get()).withPair(pair.getAsLong());
+        return new Handled<>(
+                ahead.readable(ahead.withoutEvents(storing(sent))), command.metadata());
     }
 
-    private Handled<S> decideOrHold(Entry command, Supplier<EncodedDecision<S>> holding) {
-        Optional<String> key =
-                held().size() > 0
-                        ? keyOf(command).filter(held().heldKeys()::contains)
-                        : Optional.empty();
-        if (key.isEmpty()) {
-            EncodedDecision<S> decision = decide(command);
-            if (decision.awaitsUpgrade()) key = keyOf(command);
-            if (key.isEmpty()) return new Handled<>(decision, command.metadata());
+    /** The key and the pair cost nothing while no message is parked or held. */
+    private Handled<S> decideOrHold(
+            Entry command, LongSupplier pairOf, Supplier<EncodedDecision<S>> holding) {
+        MessageOrder order = MessageOrder.of(ahead.effects());
+        if (!order.isEmpty()) {
+            Optional<String> key = keyOf(command);
+            long pair = pairOf.getAsLong();
+            Optional<EventId> parked = order.parked().firstOf(key, pair);
+            if (parked.isPresent() || order.held().firstOf(key, pair).isPresent()) {
+                // A command that cannot be decoded has no key, and is found by its pair.
+                Metadata label =
+                        pair == Sent.NO_PAIR
+                                ? Envelope.holding(key.orElseThrow(), command.metadata())
+                                : Envelope.holdingPair(key.orElse(""), command.metadata());
+                return hold(label, parked, holding);
+            }
         }
-        Optional<String> full = ahead.machine().limits().holdingRefusal(held());
-        return new Handled<>(
-                full.map(why -> EncodedDecision.awaitingUpgrade(why, ahead.state()))
-                        .orElseGet(holding),
-                Envelope.holding(key.get(), command.metadata()));
+        EncodedDecision<S> decision = decide(command);
+        Optional<String> key = decision.awaitsUpgrade() ? keyToHold(command) : Optional.empty();
+        if (key.isEmpty()) return new Handled<>(decision, command.metadata());
+        return hold(Envelope.holding(key.get(), command.metadata()), Optional.empty(), holding);
+    }
+
+    /** {@code parked} is the message that this one follows, if any. */
+    private Handled<S> hold(
+            Metadata label, Optional<EventId> parked, Supplier<EncodedDecision<S>> holding) {
+        Optional<Rejection> waits =
+                mayHold()
+                        ? ahead.machine().limits().holdingRejection(held(), parked)
+                        : parked.map(MessageOrder::behind).map(Inbox::beforeHolding);
+        EncodedDecision<S> decision =
+                waits.isEmpty() ? holding.get() : ahead.withoutEvents(EntryEffects.NONE);
+        return new Handled<>(decision, label, waits);
+    }
+
+    private static Rejection beforeHolding(String why) {
+        return Rejection.Overloaded.ofUpgrade(
+                "held messages need data format "
+                        + Feature.HELD_MESSAGES.format()
+                        + ", and this one is "
+                        + why);
     }
 
     /** Decides on a held message, which stays held as long as it awaits an upgrade. */
-    Acknowledged retry(Entry command, Acknowledgement removal) {
+    Acknowledged retry(Entry command, long pair, Acknowledgement removal) {
         EncodedDecision<S> made = decisionOn(command);
-        Prepared entry = taken(command, made.awaitsUpgrade() ? made : withoutReply(made), removal);
+        Prepared entry =
+                taken(command, made.awaitsUpgrade() ? made : withoutReply(made), pair, removal);
         return entry.rejection()
                 .<Acknowledged>map(Acknowledged.Rejected::new)
                 .orElseGet(() -> new Acknowledged.Accepted(entry));
@@ -99,7 +144,7 @@ record Inbox<S>(DecidingState<S> ahead, int version) {
      */
     EncodedDecision<S> decide(Entry command) {
         EncodedDecision<S> made = decisionOn(command);
-        return made.awaitsUpgrade() && keyOf(command).isPresent() ? made : withoutReply(made);
+        return made.awaitsUpgrade() && keyToHold(command).isPresent() ? made : withoutReply(made);
     }
 
     private EncodedDecision<S> decisionOn(Entry command) {
@@ -111,24 +156,36 @@ record Inbox<S>(DecidingState<S> ahead, int version) {
         return ahead.readable(made.withOutcome(Payload.EMPTY, made.refusal()));
     }
 
-    /** Empty in earlier data formats, whose leaders would let messages pass the held ones. */
+    /** False in earlier data formats, whose leaders would let messages pass the held ones. */
+    private boolean mayHold() {
+        return Feature.HELD_MESSAGES.isActive(ahead.format());
+    }
+
+    private boolean hasPairs() {
+        return Feature.MESSAGE_PAIRS.isActive(ahead.format());
+    }
+
+    private Optional<String> keyToHold(Entry command) {
+        return mayHold() ? keyOf(command) : Optional.empty();
+    }
+
     private Optional<String> keyOf(Entry command) {
-        if (!Feature.HELD_MESSAGES.isActive(ahead.format())) return Optional.empty();
         return ahead.machine().keyOf(payloadOf(command), ahead.format()).map(Envelope::heldKey);
     }
 
-    private EncodedDecision<S> holding(Payload message) {
-        return ahead.withoutEvents(storing(Sent.held(message)));
+    private EncodedDecision<S> holding(Payload message, long pair) {
+        return ahead.withoutEvents(storing(Sent.held(message).withPair(pair)));
     }
 
     /** The entry that acknowledges the message, unless the decision awaits an upgrade. */
-    private Prepared taken(Entry command, EncodedDecision<S> decision, Acknowledgement done) {
+    private Prepared taken(
+            Entry command, EncodedDecision<S> decision, long pair, Acknowledgement done) {
         if (decision.awaitsUpgrade()) {
             return new Prepared(command, ahead, DecidingState.rejection(decision));
         }
         EntryEffects result =
                 decision.refusal()
-                        .map(why -> storing(Sent.parked(payloadOf(command), why)))
+                        .map(why -> storing(Sent.parked(payloadOf(command), why).withPair(pair)))
                         .orElse(decision.effects())
                         .acknowledging(done);
         Payload receipt = done.written() ? Envelope.receipt(done.upTo()) : Payload.EMPTY;

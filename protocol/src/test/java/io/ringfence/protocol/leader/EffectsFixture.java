@@ -54,11 +54,17 @@ final class EffectsFixture {
     private long requests;
 
     private record Machine(
-            boolean usesEffects, EffectsLimits limits, TypeReaders readers, Set<String> onDisk)
+            boolean usesEffects,
+            EffectsLimits limits,
+            TypeReaders readers,
+            Set<String> onDisk,
+            Set<String> faulty)
             implements DecidingState.Decider<String> {
         @Override
         public Machine readBy(TypeReaders now) {
-            return now.equals(readers) ? this : new Machine(usesEffects, limits, now, onDisk);
+            return now.equals(readers)
+                    ? this
+                    : new Machine(usesEffects, limits, now, onDisk, faulty);
         }
 
         @Override
@@ -86,7 +92,7 @@ final class EffectsFixture {
         public EncodedDecision<String> decide(
                 String state, Entry command, int version, int format) {
             String text = ((Content.Command) command.content()).payload().utf8();
-            return decision(text, text, command.stampMillis());
+            return decision(text, faulty.contains(text) ? "fail" : text, command.stampMillis());
         }
 
         @Override
@@ -139,7 +145,9 @@ final class EffectsFixture {
                             words[0].equals("publish") ? List.of(words[1]) : List.of());
             if (words[0].equals("send")) {
                 Payload bytes = Payload.wrap(new byte[Integer.parseInt(words[2])]);
-                effects = effects.sending(List.of(Sent.to(Integer.parseInt(words[1]), bytes)));
+                effects =
+                        effects.sending(
+                                List.of(Sent.to(Integer.parseInt(words[1]), bytes).withPair(1)));
             }
             int events = words[words.length - 1].equals("times") ? Integer.parseInt(words[2]) : 1;
             return new EncodedDecision<>(
@@ -172,7 +180,7 @@ final class EffectsFixture {
 
     private static DecidingState<String> state(boolean declared, EffectsLimits limits, int format) {
         return new DecidingState<>(
-                new Machine(declared, limits, TypeReaders.NONE, new TreeSet<>()),
+                new Machine(declared, limits, TypeReaders.NONE, new TreeSet<>(), new TreeSet<>()),
                 "",
                 Sessions.NONE,
                 format,
@@ -205,6 +213,13 @@ final class EffectsFixture {
 
     static EffectsFixture running(Program all, EffectsLimits limits) {
         return new EffectsFixture(all, all, state(true, limits, all.format()));
+    }
+
+    /** A leader that has found those timers and outboxes. */
+    static EffectsFixture resuming(Program all, PendingEffects found) {
+        DecidingState.Decider<String> machine = state(true).machine();
+        return new EffectsFixture(
+                all, all, new DecidingState<>(machine, "", Sessions.NONE, all.format(), found, 0));
     }
 
     EffectsFixture(Program others, Program r3, DecidingState<?> state) {
@@ -266,8 +281,16 @@ final class EffectsFixture {
 
     /** The commands and timers that are not loaded. A test changes this set. */
     Set<String> onDisk() {
-        return ((Machine) LeaderCommands.deciding(leader.replication()).orElseThrow().machine())
-                .onDisk();
+        return machine().onDisk();
+    }
+
+    /** The commands that are rejected. A test changes this set. */
+    Set<String> faulty() {
+        return machine().faulty();
+    }
+
+    private Machine machine() {
+        return (Machine) LeaderCommands.deciding(leader.replication()).orElseThrow().machine();
     }
 
     Log log() {

@@ -10,7 +10,6 @@ import static io.ringfence.protocol.effects.Envelope.PARKED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.EntryId;
-import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Program;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
@@ -20,18 +19,12 @@ import io.ringfence.protocol.effects.Freeze;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.OutboxEvent;
 import io.ringfence.protocol.effects.OutboxQueue;
-import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.message.HeapLevel;
-import io.ringfence.protocol.partition.Channel;
-import io.ringfence.protocol.partition.Courier;
-import io.ringfence.protocol.partition.CourierPort;
 import io.ringfence.protocol.session.EffectsLimits;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,7 +35,7 @@ class LeaderHeldMessagesTest {
     private static final Metadata USER = Metadata.of(Map.of("user", "ann"));
 
     private EffectsFixture group = rollingOut(FORMAT, Long.MAX_VALUE);
-    private final Port port = new Port();
+    private final CourierFixture port = new CourierFixture(() -> group);
 
     private static Program in(int format, Program release) {
         return new Program(false, 1, format, release.shape(), false);
@@ -116,9 +109,10 @@ class LeaderHeldMessagesTest {
         receive("@a new", "fail @a", "@a old");
         finishRollout();
 
-        port.drain();
+        port.pass(2_000);
 
-        assertThat(group.events()).containsExactly("@a new", "@a old");
+        assertThat(group.events()).containsExactly("@a new");
+        assertThat(held().size()).isOne();
         assertThat(group.pending().outbox(PARKED).deadLetters())
                 .map(letter -> letter.event().metadata())
                 .containsExactly(USER);
@@ -246,91 +240,5 @@ class LeaderHeldMessagesTest {
         assertThat(group.pending().outbox(PARKED).deadLetters())
                 .map(letter -> letter.cause().error())
                 .containsExactly("waiting for an upgrade: it is unknown", "it fails");
-    }
-
-    /** Connects a courier to the leader, whose entries are committed at once. */
-    private final class Port implements CourierPort {
-        private final Courier courier = new Courier(0, group.last().id().epoch(), this);
-        private final List<Runnable> results = new ArrayList<>();
-        private Optional<String> why = Optional.empty();
-        private long nowMillis;
-        private int requests;
-
-        /** One batch, or one pause. */
-        void step() {
-            long pauseMillis = courier.advance();
-            if (results.isEmpty()) nowMillis += pauseMillis;
-            while (!results.isEmpty()) results.remove(0).run();
-        }
-
-        /** Returns the number of steps. */
-        int drain() {
-            int steps = 0;
-            for (; !committed().outbox(HELD).isEmpty(); step()) assertThat(++steps).isLessThan(100);
-            step();
-            return steps;
-        }
-
-        @Override
-        public void acknowledge(
-                Acknowledgement what, Optional<Payload> command, Consumer<Result> then) {
-            requests++;
-            Optional<Rejection> no = group.send(what, command).rejections().stream().findFirst();
-            group.commit();
-            Result result = new Result(Optional.of(Payload.EMPTY).filter(any -> no.isEmpty()), no);
-            results.add(() -> then.accept(result));
-        }
-
-        @Override
-        public void held(Optional<String> reason) {
-            why = reason;
-        }
-
-        @Override
-        public long nowMillis() {
-            return nowMillis;
-        }
-
-        @Override
-        public PendingEffects committed() {
-            return group.pending();
-        }
-
-        @Override
-        public int version() {
-            return 1;
-        }
-
-        @Override
-        public List<Long> epochs() {
-            return List.of();
-        }
-
-        @Override
-        public boolean send(int to, List<Channel.Letter> batch, Consumer<List<Result>> then) {
-            return false;
-        }
-
-        @Override
-        public void confirmEpoch(Consumer<Boolean> then) {
-            results.add(() -> then.accept(true));
-        }
-
-        @Override
-        public boolean isAccepted(int to) {
-            return false;
-        }
-
-        @Override
-        public void failed(int to, int failures, String reason) {}
-
-        @Override
-        public void stopped(int to, String reason) {}
-
-        @Override
-        public void resumed(int to, int failures, boolean stopped) {}
-
-        @Override
-        public void parked(OutboxQueue parked) {}
     }
 }

@@ -47,13 +47,18 @@ public enum PartitionMutant {
     NEVER_HELD,
     /** A message passes the held messages of its key. */
     HELD_OVERTAKEN,
-    /** A leader decides on held messages in the order in which their retries arrive. */
+    /** A leader decides on stored messages in the order in which their retries arrive. */
     HELD_IN_ANY_ORDER {
         @Override
         public SafetyRules safety() {
             return MessageMutants.HELD_IN_ANY_ORDER;
         }
     },
+
+    /** A message passes a parked one of its pair. */
+    PARKED_OVERTAKEN,
+    /** A parked message holds up all senders to its key. */
+    PAIRS_UNKNOWN,
 
     /** A node deletes a replica without asking the partition's leader. */
     DELETION_BY_THE_TABLE {

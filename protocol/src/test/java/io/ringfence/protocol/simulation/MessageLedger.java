@@ -12,6 +12,7 @@ import io.ringfence.protocol.log.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,11 +20,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A plain model of the messages in the committed logs of all partitions, and their properties. */
 final class MessageLedger {
     static final String OTHER_KEYS = "a held message delays no other key";
+    private static final String OTHER_SENDERS = "a parked message delays no other sender";
     private static final String KEY_ORDER = "the messages of a key are decided once and in order";
+    private static final String PARKED_ORDER =
+            "no message passes a parked one between the same keys";
     private static final String ONCE = "each message arrives once and in order";
 
     /** What follows from the log of one partition. */
@@ -37,6 +43,9 @@ final class MessageLedger {
         private final Map<String, EventId> received = new TreeMap<>();
 
         private final Set<String> parked = new TreeSet<>();
+
+        /** The parked and the held messages, in the order in which they arrived. */
+        private final Set<String> undecided = new LinkedHashSet<>();
 
         /** The entry that has held each message, in the order of the log. */
         private final Map<String, EntryId> held = new LinkedHashMap<>();
@@ -54,7 +63,10 @@ final class MessageLedger {
 
     private final SortedMap<String, Long> counts = new TreeMap<>();
 
-    MessageLedger(int partitions) {
+    private final SimRollout rollout;
+
+    MessageLedger(int partitions, SimRollout rollout) {
+        this.rollout = rollout;
         for (int p = 0; p < partitions; p++) books.add(new Book());
     }
 
@@ -81,6 +93,7 @@ final class MessageLedger {
         if (outbox.equals(Envelope.PARKED)) {
             decided.ifPresent(
                     id -> Ledger.check(book.parked.contains(id), ONCE, "not parked:", id, entry));
+            decided.ifPresent(id -> checkOrder(book, id));
             decided.ifPresent(id -> count("parked messages decided"));
             return;
         }
@@ -88,18 +101,20 @@ final class MessageLedger {
         if (id == null) return;
         Message m = everSent.get(id);
         Ledger.check(m != null && m.to() == partition, ONCE, "it was not sent:", id, partition);
-        Optional<String> first = firstHeld(book, SimRollout.keyOf(m.command()));
         if (outbox.equals(Envelope.HELD)) {
-            Ledger.check(first.equals(Optional.of(id)), KEY_ORDER, "not the first:", id, first);
+            Ledger.check(book.held.containsKey(id), ONCE, "not held:", id, entry);
+            checkOrder(book, id);
             countRelease(book, book.held.get(id), entry.id(), decided.isPresent());
             return;
         }
         if (heldBy(c).isPresent()) {
-            boolean waits = first.isPresent() || SimRollout.isNew(m.command());
-            Ledger.check(waits, OTHER_KEYS, "it is held:", id);
+            checkHolding(book, id);
         } else {
-            Ledger.check(first.isEmpty(), KEY_ORDER, "it overtakes:", id, first);
+            checkOrder(book, id);
             if (!book.held.isEmpty()) count("messages that passed held ones");
+            if (rollout.hasPairs() && earlierToItsKey(book, id).anyMatch(book.parked::contains)) {
+                count("messages that passed a parked one of another sender");
+            }
         }
         // An accepted gap may have moved the position beyond the previous message.
         EventId last = received(m.from(), partition);
@@ -112,10 +127,46 @@ final class MessageLedger {
         count(m.from() == partition ? "messages to the own partition" : "messages");
     }
 
-    private Optional<String> firstHeld(Book book, String key) {
-        return book.held.keySet().stream()
-                .filter(id -> SimRollout.keyOf(everSent.get(id).command()).equals(key))
-                .findFirst();
+    /** The state machine has got the message. Without pairs, all senders count as one. */
+    private void checkOrder(Book book, String id) {
+        Optional<String> passed =
+                earlierToItsKey(book, id)
+                        .filter(each -> !rollout.hasPairs() || sender(each).equals(sender(id)))
+                        .findFirst();
+        boolean parked = passed.filter(book.parked::contains).isPresent();
+        Ledger.check(
+                passed.isEmpty(), parked ? PARKED_ORDER : KEY_ORDER, "it overtakes:", id, passed);
+    }
+
+    private void checkHolding(Book book, String id) {
+        if (SimRollout.isNew(command(id))) return;
+        List<String> earlier = earlierToItsKey(book, id).toList();
+        Ledger.check(!earlier.isEmpty(), OTHER_KEYS, "it is held:", id);
+        if (book.parked.containsAll(earlier)) count("messages held behind a parked one");
+        if (!rollout.hasPairs() || SimMessageMachine.hidesSender(command(id))) return;
+        Predicate<String> holdsItUp =
+                each ->
+                        sender(each).equals(sender(id))
+                                || SimMessageMachine.hidesSender(command(each))
+                                || (book.held.containsKey(each) && SimRollout.isNew(command(each)));
+        Ledger.check(
+                earlier.stream().anyMatch(holdsItUp), OTHER_SENDERS, "it is held:", id, earlier);
+    }
+
+    private Stream<String> earlierToItsKey(Book book, String id) {
+        if (!rollout.isActive()) return Stream.empty();
+        String key = SimRollout.keyOf(command(id));
+        return book.undecided.stream()
+                .takeWhile(each -> !each.equals(id))
+                .filter(each -> SimRollout.keyOf(command(each)).equals(key));
+    }
+
+    private Payload command(String id) {
+        return everSent.get(id).command();
+    }
+
+    private String sender(String id) {
+        return SimMessageMachine.senderOf(command(id));
     }
 
     private void countRelease(Book book, EntryId heldAt, EntryId now, boolean decided) {
@@ -151,6 +202,8 @@ final class MessageLedger {
                 .ifPresent(a -> book.received.merge(a.outbox(), a.upTo(), EventId::max));
         SimMessageMachine.decidedMessage(c).ifPresent(book.parked::remove);
         parkedBy(c).ifPresent(book.parked::add);
+        SimMessageMachine.decidedMessage(c).ifPresent(book.undecided::remove);
+        parkedBy(c).or(() -> heldBy(c)).ifPresent(book.undecided::add);
         SimMessageMachine.decidedMessage(c).or(() -> parkedBy(c)).ifPresent(book.held::remove);
         heldBy(c).ifPresent(id -> book.held.put(id, entry.id()));
         c.effects()

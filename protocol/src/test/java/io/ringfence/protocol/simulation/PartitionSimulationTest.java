@@ -40,6 +40,8 @@ class PartitionSimulationTest {
                         "parked messages decided",
                         "held messages decided",
                         "messages that passed held ones",
+                        "messages held behind a parked one",
+                        "messages that passed a parked one of another sender",
                         "messages held during a failover",
                         "messages held during a move",
                         "rollouts stalled",
@@ -92,6 +94,8 @@ class PartitionSimulationTest {
         "NEVER_HELD, 1, a held message delays no other key",
         "HELD_OVERTAKEN, 1, the messages of a key are decided once and in order",
         "HELD_IN_ANY_ORDER, 8, the messages of a key are decided once and in order",
+        "PARKED_OVERTAKEN, 10, no message passes a parked one between the same keys",
+        "PAIRS_UNKNOWN, 2, a parked message delays no other sender",
         "DELETION_BY_THE_TABLE, 12, no voter's replica is deleted",
         "BOOTSTRAP_BY_A_STALE_TABLE, 1, one leader an epoch",
         "DATA_AWAITS_THE_TABLE, 5, a partition with a majority serves",
@@ -122,7 +126,10 @@ class PartitionSimulationTest {
             case FULL_FOR_MESSAGES -> with(seed, "full of messages");
             case FREEZE_IGNORED, MESSAGES_FROZEN -> with(seed, "freeze");
             case NEVER_HELD, HELD_OVERTAKEN, HELD_IN_ANY_ORDER ->
-                    with(seed, "calm start", SimRollout.FEATURE, "stalled rollout");
+                    with(seed, "calm start", SimRollout.FEATURE, "stalled rollout")
+                            .with(SimRollout.PAIRS, false);
+            case PARKED_OVERTAKEN, PAIRS_UNKNOWN ->
+                    with(seed, "calm start", SimRollout.FEATURE, SimRollout.PAIRS);
             case DELETION_BY_THE_TABLE -> with(seed, "calm start", "drains");
             case BOOTSTRAP_BY_A_STALE_TABLE ->
                     with(seed, "one initial node", "stale table").with("snapshots", false);

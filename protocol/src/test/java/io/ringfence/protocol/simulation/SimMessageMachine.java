@@ -1,5 +1,6 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.api.internal.Partition;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
@@ -10,6 +11,7 @@ import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
+import io.ringfence.protocol.partition.PartitionMutant;
 import io.ringfence.protocol.session.EffectsLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,7 @@ import java.util.stream.IntStream;
  * The state machine of a partition. A client's command or a timer starts a chain of messages. Each
  * is answered, or passed on to any partition, also its own, or to several. Some are rejected until
  * the release is corrected. A message reads {@code m SENDER ID HOPS PADDING}, and {@link
- * SimRollout} chooses the letter of its padding.
+ * SimRollout} chooses the letter of its padding. Messages have keys only in a run with rollouts.
  */
 final class SimMessageMachine implements SimDecisions.Machine {
     /** One receiver's room holds a few requests, or two large replies. */
@@ -62,6 +64,26 @@ final class SimMessageMachine implements SimDecisions.Machine {
         return message.utf8().split(" ", -1)[2];
     }
 
+    /** Each partition has two keys that send. */
+    static String senderOf(Payload message) {
+        return message.utf8().split(" ", -1)[1] + "/" + Math.floorMod(idOf(message).hashCode(), 2);
+    }
+
+    /** Like the message of a timer, whose key the state machine does not tell. */
+    static boolean hidesSender(Payload message) {
+        return Math.floorMod(idOf(message).hashCode(), 7) == 0;
+    }
+
+    private long pairOf(Payload message) {
+        if (!cluster.rollout.isActive()) return Sent.NO_PAIR;
+        if (hidesSender(message) || cluster.rules == PartitionMutant.PAIRS_UNKNOWN) {
+            return Sent.NO_PAIR;
+        }
+        boolean unique = cluster.rules == PartitionMutant.PARKED_OVERTAKEN;
+        return Partition.pair(
+                unique ? idOf(message) : senderOf(message), SimRollout.keyOf(message));
+    }
+
     @Override
     public EncodedDecision<EntryId> decide(EntryId state, Entry command, int version, int format) {
         Payload payload = ((Content.Command) command.content()).payload();
@@ -70,7 +92,7 @@ final class SimMessageMachine implements SimDecisions.Machine {
         if (!words[0].equals("m")) {
             return start(state, command.id(), command.stampMillis(), dice, format);
         }
-        if (dice.nextInt(20) == 0 && !cluster.corrected) {
+        if (dice.nextInt(20) == 0 && !cluster.corrected && cluster.rollout.mayFail()) {
             return EncodedDecision.refused(state.toString(), state);
         }
         int hops = Integer.parseInt(words[3]);
@@ -95,6 +117,7 @@ final class SimMessageMachine implements SimDecisions.Machine {
 
     @Override
     public Optional<String> keyOf(Payload message, int format) {
+        if (!cluster.rollout.isActive()) return Optional.empty();
         return switch (cluster.rules) {
             case NEVER_HELD -> Optional.empty();
             case HELD_OVERTAKEN -> Optional.of(idOf(message));
@@ -145,7 +168,8 @@ final class SimMessageMachine implements SimDecisions.Machine {
                             + hops
                             + " ";
             String letter = String.valueOf(cluster.rollout.letter());
-            sent.add(Sent.to(to, Payload.utf8(text + letter.repeat(bytes - text.length()))));
+            Payload message = Payload.utf8(text + letter.repeat(bytes - text.length()));
+            sent.add(Sent.to(to, message).withPair(pairOf(message)));
         }
         return EntryEffects.NONE.sending(sent);
     }

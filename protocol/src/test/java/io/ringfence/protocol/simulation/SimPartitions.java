@@ -77,6 +77,7 @@ final class SimPartitions {
         SimSettings settings = SimSettings.drawn(draws);
         this.rollout = new SimRollout(draws);
         if (rollout.isActive()) settings = settings.withFormat(Feature.HELD_MESSAGES.format());
+        if (rollout.hasPairs()) settings = settings.withFormat(Feature.MESSAGE_PAIRS.format());
         // Without a joiner, SimDisks would take the members to be fixed.
         int all = Math.max(size.nodes(), size.initial() + 1);
         this.table =
@@ -94,7 +95,7 @@ final class SimPartitions {
                         names(nodes.subList(0, size.initial())),
                         new TreeMap<>(),
                         "");
-        this.messages = new MessageLedger(size.partitions());
+        this.messages = new MessageLedger(size.partitions(), rollout);
         this.requests = new SimRequests(this, draws.of("requests"));
         table.world().ledger().decisions().use(machine);
         table.observeStarts(n -> hosting.put(n, SimHosting.start(this, n)));

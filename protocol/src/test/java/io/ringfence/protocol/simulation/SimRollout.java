@@ -11,6 +11,8 @@ import java.util.SplittableRandom;
 final class SimRollout {
     static final String FEATURE = "held messages";
 
+    static final String PAIRS = "pairs of keys";
+
     private static final String LETTERS = "AaaBbbccdd";
     private static final int STEPS_PER_CHANGE = 150;
 
@@ -26,12 +28,14 @@ final class SimRollout {
     }
 
     private final boolean active;
+    private final boolean pairs;
     private final SplittableRandom chance;
     private Phase phase = Phase.OVER;
     private int sentInStall;
 
     SimRollout(SimChance draws) {
         this.active = draws.has(FEATURE, 60);
+        this.pairs = active && draws.has(PAIRS, 70);
         this.chance = draws.of(FEATURE);
     }
 
@@ -45,6 +49,16 @@ final class SimRollout {
 
     boolean isActive() {
         return active;
+    }
+
+    /** Whether the data format records the pair of each message. */
+    boolean hasPairs() {
+        return pairs;
+    }
+
+    /** With rollouts, the faulty release is the one that rolls out. */
+    boolean mayFail() {
+        return !active || phase == Phase.ROLLING;
     }
 
     boolean isOver() {

@@ -151,7 +151,7 @@ public final class GroupFreeze implements AutoCloseable {
             }
             if (each.path("name").asText().equals(Envelope.HELD)) {
                 throw refusal(
-                        "held messages cannot move; first finish the upgrade that they await, or"
+                        "held messages cannot move; first end what they wait for, or"
                                 + " run ringfence outbox drop for each",
                         outboxes);
             }
