@@ -52,7 +52,7 @@ open class Seat : Entity<Seat.State, Seat.Command, Seat.Event, Seat.Reply> {
     }
 
     override fun onTimer(state: State, context: Context, key: String, timer: String): Decision<Event, Reply> =
-        Decision.persist(Expired, null)
+        if (timer == "expiry") Decision.persist(Expired, null) else Decision.reply(null)
 
     override fun apply(state: State, event: Event) = when (event) {
         is Held -> event

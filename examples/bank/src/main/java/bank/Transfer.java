@@ -90,9 +90,11 @@ public final class Transfer
 
     @Override
     public Decision<Event, Status> onTimer(State s, Context context, String id, String timer) {
-        return timer.equals("deadline")
-                ? refund(s, "the deadline has passed")
-                : delete().reply(Status.UNKNOWN);
+        return switch (timer) {
+            case "deadline" -> refund(s, "the deadline has passed");
+            case "delete" -> delete().reply(Status.UNKNOWN);
+            default -> Decision.reply(s.status());
+        };
     }
 
     private Decision<Event, Status> start(State s, Instant now, Start order) {

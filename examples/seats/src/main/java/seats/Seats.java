@@ -133,6 +133,7 @@ public final class Seats
 
     @Override
     public Decision<Changed, Plan> onTimer(State state, Context context, String seat) {
+        if (state.seat(seat).status() != Status.HELD) return Decision.reply(null);
         return change(context, Effects.NONE, seat, state.seat(seat).as(Status.FREE));
     }
 

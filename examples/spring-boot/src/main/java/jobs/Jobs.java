@@ -151,6 +151,7 @@ public class Jobs implements EventSourced<Jobs.State, Jobs.Command, Jobs.Event, 
     @Override
     public Decision<Event, Reply> onTimer(State state, Context context, String id) {
         Job job = state.jobs().get(id);
+        if (job == null) return Decision.reply(null);
         return switch (job.status()) {
             case RUNNING -> fail(state, context, job, "the worker sent no heartbeat");
             case BACKOFF -> Decision.persist(new BackoffEnded(id), null);

@@ -54,7 +54,9 @@ public interface Entity<S, C, E, R> {
      * Decides on a timer that is due, like {@link EventSourced#onTimer}. The reply is dropped.
      *
      * @param key the key of the entity that has scheduled the timer
-     * @param timer the name that the entity gave to {@link Decision#schedule}
+     * @param timer the name that the entity gave to {@link Decision#schedule}. Check it, because
+     *     after a rollback it may be from the later release. A timer that is ignored is gone, and
+     *     one that throws is postponed
      */
     default Decision<E, R> onTimer(S state, Context context, String key, String timer) {
         throw new UnsupportedOperationException(

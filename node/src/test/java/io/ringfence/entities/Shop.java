@@ -132,6 +132,7 @@ public final class Shop {
         @Override
         public Decision<Event, Status> onTimer(
                 State state, Context context, String key, String timer) {
+            if (!timer.equals("expiry")) return Decision.reply(null);
             return decide(state, context, new Move(key, Status.EXPIRED));
         }
 

@@ -28,7 +28,8 @@ import java.util.random.RandomGenerator;
  * <ul>
  *   <li>a command, an event, a reply or a state is not read back from its JSON;
  *   <li>an entity sends a command that no kind takes, a message throws, or messages never end;
- *   <li>{@code onTimer} throws, or is missing;
+ *   <li>{@code onTimer} is missing, throws for a timer that the entity has scheduled, or acts on a
+ *       name that it has not;
  *   <li>an entity returns null, or throws a {@link NullPointerException} or an {@link Error};
  *   <li>an {@link #invariant} is broken.
  * </ul>

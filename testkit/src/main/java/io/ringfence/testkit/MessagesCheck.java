@@ -3,8 +3,10 @@ package io.ringfence.testkit;
 import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.EventSourcedMachine.EncodingFailure;
 import io.ringfence.api.internal.values.ReadBackFailure;
+import io.ringfence.entity.internal.EntityEvent;
 import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.entity.internal.store.EntityMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiFunction;
@@ -151,6 +154,13 @@ record MessagesCheck<S, C, E, R>(
             }
         }
 
+        @SuppressWarnings("unchecked") // only for entities
+        private void tryUnknownTimer(MachineRun<S, C, E, R> partition) {
+            var entities = (MachineRun<EntityMap, C, EntityEvent, R>) partition;
+            Optional<String> mistake = new UnknownTimer(entities).firstMistake();
+            if (mistake.isPresent()) throw violation(Property.TIMERS_ARE_KNOWN, mistake.get());
+        }
+
         private Violation timerFailure(String key, RuntimeException e) {
             return violation(Property.TIMERS_FIRE, "the timer " + key + " throws " + e).causedBy(e);
         }
@@ -174,7 +184,10 @@ record MessagesCheck<S, C, E, R>(
         }
 
         private void rest() {
-            if (machine instanceof EntityMachine) run.partitions().forEach(this::tryNextTimers);
+            if (machine instanceof EntityMachine) {
+                run.partitions().forEach(this::tryNextTimers);
+                run.partitions().forEach(this::tryUnknownTimer);
+            }
             for (int count = 0; deliverOne(-1); count++) {
                 if (count == MESSAGES_MAX) {
                     throw violation(

@@ -58,11 +58,15 @@ enum Property {
             "every timer fires",
             "a group would postpone this timer for ever: handle its key in onTimer, or cancel the"
                     + " timer"),
+    TIMERS_ARE_KNOWN(
+            "an entity acts only on the timers that it has scheduled",
+            "after a rollback, onTimer gets the timers of the later release. Check the timer's"
+                    + " name, and return Decision.reply(null) for an unknown one"),
     COMMANDS_HAVE_KEYS("every command has a key", ""),
     MESSAGES_ARE_DECIDED(
             "no message throws",
-            "a partition would park it as a dead letter: decide on a refusal, and send something"
-                    + " back"),
+            "a partition would park it as a dead letter, and hold its sender's later messages:"
+                    + " decide on a refusal, and send something back"),
     MESSAGES_END("messages end", "do two decisions send commands to each other for ever?"),
     INVARIANT_HOLDS(
             "the invariant holds when no message is in flight",

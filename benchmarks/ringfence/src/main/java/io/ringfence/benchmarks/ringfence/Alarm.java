@@ -43,6 +43,7 @@ public final class Alarm implements Entity<Alarm.State, Alarm.Wind, Alarm.Change
 
     @Override
     public Decision<Changed, Void> onTimer(State state, Context context, String key, String timer) {
+        if (!timer.equals("due")) return Decision.reply(null);
         return Decision.persist(new Changed(new State(state.value(), state.fired() + 1)), null);
     }
 

@@ -1,0 +1,73 @@
+package io.ringfence.testkit;
+
+import io.ringfence.entity.internal.EntityEvent;
+import io.ringfence.entity.internal.StoredEntity;
+import io.ringfence.entity.internal.encoding.EntityIds;
+import io.ringfence.entity.internal.store.EntityMap;
+import io.ringfence.protocol.effects.EncodedDecision;
+import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.ScheduledTimer;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Tries a timer that only a later release would schedule on the entities of a partition (ADR 0081).
+ * It judges the result, so a kind may compute its names, or go by the deadlines in its state.
+ */
+record UnknownTimer(MachineRun<EntityMap, ?, EntityEvent, ?> partition) {
+    private static final String NAME = "a timer of a later release";
+
+    Optional<String> firstMistake() {
+        Map<String, Instant> timers = partition.timers();
+        Set<String> ids = new TreeSet<>();
+        partition.events().forEach(event -> ids.add(event.id()));
+        // An entity that goes by its deadlines has a reason to act while its own timer is due.
+        timers.forEach(
+                (key, at) -> {
+                    if (!at.isAfter(partition.now())) ids.remove(EntityIds.ownerOf(key));
+                });
+        for (String id : ids) {
+            if (partition.state().get(id) == null) continue;
+            Optional<String> action = decision(id).flatMap(made -> action(id, made, timers));
+            if (action.isEmpty()) continue;
+            return Optional.of(
+                    "the entity %s %s when onTimer gets the name \"%s\""
+                            .formatted(id, action.get(), NAME));
+        }
+        return Optional.empty();
+    }
+
+    private Optional<EncodedDecision<EntityMap>> decision(String id) {
+        try {
+            return Optional.of(partition.tryTimer(EntityIds.timer(id, NAME), partition.now()));
+        } catch (Exception | Error e) {
+            // A leader postpones the timer, which keeps it for the later release.
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> action(
+            String id, EncodedDecision<EntityMap> made, Map<String, Instant> timers) {
+        byte[] after = made.after().get(id);
+        EntryEffects effects = made.effects();
+        if (after == null) return Optional.of("deletes itself");
+        byte[] before = partition.state().get(id);
+        if (!Arrays.equals(StoredEntity.of(before).state(), StoredEntity.of(after).state())) {
+            return Optional.of("changes its state");
+        }
+        if (!effects.sent().isEmpty()) return Optional.of("sends a message");
+        if (!effects.outboxes().isEmpty()) return Optional.of("publishes an event");
+        if (effects.cancelled().stream().anyMatch(timers::containsKey))
+            return Optional.of("cancels a timer");
+        for (ScheduledTimer each : effects.scheduled()) {
+            boolean same = Instant.ofEpochMilli(each.atMillis()).equals(timers.get(each.key()));
+            if (!same && !EntityIds.nameOf(each.key()).equals(NAME))
+                return Optional.of("schedules another timer");
+        }
+        return Optional.empty();
+    }
+}
