@@ -87,6 +87,8 @@ class ExportLikeRestoreTest {
             scene.offline(Exit.OK, restored, "restore", scene.path(name + ".backup"));
         }
         start(restored);
+        for (String name : GROUPS) run(name, "export", "account", "--count");
+        done(scene.host("r1").initialize(TIMEOUT));
 
         for (int i = 0; i < GROUPS.size(); i++) {
             String name = GROUPS.get(i);
