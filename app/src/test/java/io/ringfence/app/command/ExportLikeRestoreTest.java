@@ -87,6 +87,7 @@ class ExportLikeRestoreTest {
             scene.offline(Exit.OK, restored, "restore", scene.path(name + ".backup"));
         }
         start(restored);
+        // A restored node creates the copies only on request, which must find the others serving.
         for (String name : GROUPS) run(name, "export", "account", "--count");
         done(scene.host("r1").initialize(TIMEOUT));
 

@@ -7,6 +7,8 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.app.command.Accounts.Book;
@@ -15,6 +17,7 @@ import io.ringfence.app.command.support.Json;
 import io.ringfence.entity.EntityClient;
 import io.ringfence.http.OperatorHttp;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,8 +94,9 @@ class ExportedLinesTest {
         return Json.problem(export(key).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** As the inspector shows them. */
+    /** As the inspector shows them. Unlike an export, it does not wait for acknowledged writes. */
     private List<String> timers(String key) {
+        export(key);
         String entity = run(0, "inspect", "entity", "account", key).lines().findFirst().get();
         return Json.problem(entity.getBytes(StandardCharsets.UTF_8))
                 .required("timers")
@@ -201,6 +206,83 @@ class ExportedLinesTest {
     }
 
     @Test
+    void anInterruptedRepairIsRepeatedAndItsSkippedLinesAreCorrectedAgain() throws IOException {
+        List.of("h/1", "h/2", "h/3", "h/4").forEach(key -> book(key, 100, Map.of("fee", LATER)));
+        String corrected = export("h/").replace(":100}", ":150}");
+        assertThat(replace(2, corrected.replace("\"h/3\"", "null")))
+                .contains("Up to line 2 it has imported 2 entities");
+        run(0, "entity", "delete", "account", "h/2");
+        book("h/3", 900, Map.of());
+
+        assertThat(replace(1, corrected))
+                .contains("imported 1 entity, found 1 equal, and skipped 2 lines")
+                .contains("\"h/2\" does not exist", "\"h/3\" has changed");
+        replace(0, export("h/3").replace(":1000}", ":1050}"));
+
+        assertThat(done(accounts.scan("h/", "", 9, TIMEOUT)))
+                .isEqualTo(
+                        Map.of(
+                                "h/1",
+                                new Cents(150),
+                                "h/3",
+                                new Cents(1_050),
+                                "h/4",
+                                new Cents(150)));
+        assertThat(export("h/2")).as("the timer of the deleted entity").isEmpty();
+    }
+
+    @Test
+    void linesWithoutADigestReplaceAndCreateAsAsked() throws IOException {
+        book("o/old", 100, Map.of("fee", LATER));
+
+        assertThat(replace(0, inEuros("o/old", 2) + inEuros("o/new", 3)))
+                .isEqualTo("imported 2 entities");
+
+        assertThat(List.of(balance("o/old"), balance("o/new"))).containsExactly(200L, 300L);
+        assertThat(timers("o/old")).containsExactly("fee");
+    }
+
+    /** A node of {@code abdd78a3} would take a state of any revision for one of its last. */
+    @Test
+    void aNodeOfAnEarlierBuildGetsNoStateAndGivesNoLine() throws IOException {
+        List<String> methods = new CopyOnWriteArrayList<>();
+        HttpServer earlier = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        earlier.createContext(
+                "/",
+                exchange -> {
+                    methods.add(exchange.getRequestMethod());
+                    respondLikeAnEarlierBuild(exchange);
+                });
+        String[][] commands = {
+            {"export", "account"},
+            {"import", "account", file("{\"key\":\"a\",\"state\":{}}")},
+            {"entity", "replace", "account", "a", "{}"}
+        };
+        earlier.start();
+        try {
+            for (String[] command : commands) {
+                assertThat(terminal.run(earlier.getAddress().getPort(), command)).isOne();
+                assertThat(terminal.err()).contains("upgrade all nodes first");
+                assertThat(terminal.out()).isEmpty();
+            }
+        } finally {
+            earlier.stop(0);
+        }
+        assertThat(methods).containsOnly("GET");
+    }
+
+    private static void respondLikeAnEarlierBuild(HttpExchange exchange) throws IOException {
+        String target = exchange.getRequestURI().toString();
+        String page = target.contains("after=a") ? "" : "{\"key\":\"a\",\"state\":{}}\n";
+        String body = target.contains("/account") ? page : "{\"kinds\":[\"account\"]}";
+        try (exchange) {
+            exchange.getResponseHeaders().set("Ringfence-Api", "1");
+            exchange.sendResponseHeaders(200, body.length());
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    @Test
     void manySkippedLinesAreCountedAndSaved() throws Exception {
         book("m", 1, Map.of());
         String line = export("m");
@@ -218,6 +300,9 @@ class ExportedLinesTest {
                 .hasSizeLessThan(3_000);
         assertThat(run(2, command)).contains("exists");
         assertThat(skipped).hasContent(lines.replace("\n\n", "\n").strip());
+        assertThat(replace(1, lines.lines().limit(60).collect(joining("\n"))))
+                .as("the lines that no file saves")
+                .contains("\"m/0\"", "\"m/29\"");
 
         URI uri = URI.create(server.urlAt("127.0.0.1") + "/v1/entities/account?replace=true");
         var body = HttpRequest.BodyPublishers.ofString(line.replace("\"m\"", "\"m/0\"") + "{");

@@ -122,7 +122,8 @@ public final class EntityImport {
 
     private String summary() {
         String others =
-                replaces ? ", and found %,d equal" : ", and kept %,d existing (see --replace)";
+                (skipped.count() == 0 ? ", and " : ", ")
+                        + (replaces ? "found %,d equal" : "kept %,d existing (see --replace)");
         return "imported "
                 + EntityCalls.entities(imported)
                 + (unchanged == 0 ? "" : others.formatted(unchanged))

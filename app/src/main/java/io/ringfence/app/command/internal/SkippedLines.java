@@ -12,8 +12,13 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 
-/** Names and saves the lines of an import whose entities have changed or gone since the export. */
+/**
+ * Names and saves the lines of an import whose entities have changed or gone since the export. A
+ * repeated import cannot find them again, because it also skips the lines that were applied before
+ * a later write.
+ */
 final class SkippedLines implements AutoCloseable {
+    /** Applies only if all lines are saved. */
     private static final int NAMED_MAX = 20;
 
     private final PrintStream err;
@@ -40,7 +45,8 @@ final class SkippedLines implements AutoCloseable {
 
     /** Takes a line, and the item of the response that says why it was skipped. */
     void add(JsonFile.Value line, JsonNode why) {
-        if (++count <= NAMED_MAX) {
+        count++;
+        if (file == null || count <= NAMED_MAX) {
             err.println(
                     "skipped %s: %s %s"
                             .formatted(
@@ -70,12 +76,9 @@ final class SkippedLines implements AutoCloseable {
     }
 
     String advice() {
-        String all =
-                file == null
-                        ? "to save all skipped lines, repeat the import with --skipped FILE."
-                        : "the skipped lines are in " + file + ".";
-        return all
-                + " Export the changed entities again, and repeat the correction where it is still"
+        return "the skipped lines are "
+                + (file == null ? "named above" : "in " + file)
+                + ". Export the changed entities again, and repeat the correction where it is still"
                 + " needed. An import without --replace creates the missing entities, and --force"
                 + " also overwrites later writes";
     }
