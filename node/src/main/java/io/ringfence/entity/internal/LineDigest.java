@@ -4,6 +4,7 @@ import io.ringfence.entity.internal.encoding.Frames;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.regex.Pattern;
 
 /**
  * The digest in an exported line (ADR 0089). It starts with {@link StoredEntity#digest}. If the
@@ -11,6 +12,7 @@ import java.util.SortedMap;
  * of the line's timers, and of the stored timers, whose times may be in the heap.
  */
 public record LineDigest(String text) {
+    private static final Pattern FORM = Pattern.compile("[0-9a-f]{16}(-[0-9a-f]{24})?");
     private static final int STATE_LENGTH = 16;
     private static final int PART_LENGTH = 8;
     private static final String PLAIN =
@@ -18,9 +20,7 @@ public record LineDigest(String text) {
 
     /** Empty unless the text has the form of a digest. */
     public static Optional<LineDigest> parse(String text) {
-        return Optional.of(text)
-                .filter(any -> text.matches("[0-9a-f]{16}(-[0-9a-f]{24})?"))
-                .map(LineDigest::new);
+        return FORM.matcher(text).matches() ? Optional.of(new LineDigest(text)) : Optional.empty();
     }
 
     /**
@@ -54,6 +54,11 @@ public record LineDigest(String text) {
     /** The digest of the stored state. */
     public String state() {
         return text.substring(0, STATE_LENGTH);
+    }
+
+    /** Whether the export has converted the stored state. */
+    boolean isOfConversion() {
+        return !PLAIN.startsWith(part(0));
     }
 
     /** Whether the export has converted the stored state to exactly this JSON. */

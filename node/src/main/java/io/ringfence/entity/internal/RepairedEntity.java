@@ -71,7 +71,10 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
     private boolean isStale(LineDigest digest, Optional<RevisedJson> state, boolean setsTimers) {
         return !digest.state().equals(stored().digest())
                 || (setsTimers && !digest.isOfTimersOf(stored()))
-                || state.map(this::withAllFields).filter(digest::isOfConversionTo).isPresent();
+                || state.filter(any -> digest.isOfConversion())
+                        .map(this::withAllFields)
+                        .filter(digest::isOfConversionTo)
+                        .isPresent();
     }
 
     private void replaceTimers(SortedMap<String, Long> timers) {

@@ -17,6 +17,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Collects the fields of one line of an import (ADR 0089). Its methods throw {@link
@@ -24,6 +25,7 @@ import java.util.TreeMap;
  */
 final class ImportFields {
     private static final String FORM = "{\"key\":\"17\",\"state\":{...}}";
+    private static final Pattern REVISION = Pattern.compile("[1-9][0-9]{0,8}");
     private static final String TIME = "\"2027-01-31T12:00:00Z\"";
 
     /**
@@ -86,7 +88,7 @@ final class ImportFields {
     }
 
     static int revision(String text) {
-        if (text.matches("[1-9][0-9]{0,8}")) return Integer.parseInt(text);
+        if (REVISION.matcher(text).matches()) return Integer.parseInt(text);
         throw new IllegalArgumentException("its revision is not a whole number from 1 on");
     }
 
