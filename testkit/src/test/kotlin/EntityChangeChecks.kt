@@ -2,6 +2,7 @@ package shop
 
 import com.fasterxml.jackson.annotation.JsonInclude
 import io.ringfence.entity.Migration
+import io.ringfence.entity.internal.Kind
 import io.ringfence.testkit.*
 import io.ringfence.testkit.EntityChangeTable.Row
 import io.ringfence.testkit.TableKind.Select
@@ -88,6 +89,25 @@ class EntityChangeChecks {
         val state: Int
         override fun key() = key
         override fun state() = state
+    }
+
+    data class Contact(val name: String, val fax: String = "none", val phones: List<Phone> = listOf())
+    data class Phone(val number: String, val note: String = "home")
+    data class Reachable(val name: String, val numbers: List<String>)
+
+    fun aCanaryKeepsWhatItsConversionDrops() {
+        val before = Kind.of(object : TableKind<Contact, Rename>("contact", ::Rename, listOf()) {})
+        val after = Kind.of(object : TableKind<Reachable, Rename>("contact", ::Rename, listOf()) {
+            override fun migration() = Migration.from(Contact::class.java).to(Reachable::class.java,
+                { Reachable(it.name, it.phones.map(Phone::number)) },
+                { Contact(it.name, phones = it.numbers.map(::Phone)) })
+        })
+        val stored = before.states().write("contact/ann", Contact("Ann", "030", listOf(Phone("1", "work"))), 1)
+
+        val written = after.states().write("contact/ann", Reachable("Anna", listOf("2", "1")), 1, stored)
+
+        val read = before.state("contact/ann", written)
+        check(read == Contact("Anna", "030", listOf(Phone("2"), Phone("1", "work")))) { read }
     }
 
     fun theRowsOfJavaAndKotlinOnTheTestkit(folder: Path) = EntityChangeTable.checkWithHistory(rows, folder)

@@ -14,10 +14,13 @@ import io.ringfence.api.internal.codec.LaterNames;
 import io.ringfence.api.internal.codec.MissingFields;
 import io.ringfence.api.internal.codec.ReleaseTypes;
 import io.ringfence.api.internal.values.Difference;
+import io.ringfence.entity.internal.encoding.Frames;
+import io.ringfence.entity.internal.merge.StateMerge;
 import io.ringfence.protocol.TypeShape;
 import io.ringfence.protocol.types.TypeGraph;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Reads and writes each revision of one kind's state, and converts between them. Thread-safe. */
@@ -213,25 +216,77 @@ public final class Revisions<S> {
         return state;
     }
 
+    private Object back(Object state, int from, int to) {
+        Object former = state;
+        for (int each = from; each > to; each--) {
+            former = requireNonNull(steps.get(each - 1).back().apply(former), "it returned null");
+        }
+        return former;
+    }
+
     /** Throws {@link AwaitsUpgrade} unless the state is read back from that revision. */
     public byte[] write(String id, S state, int revision) {
+        return write(id, state, revision, Frames.NONE);
+    }
+
+    /**
+     * Also throws {@link AwaitsUpgrade} if the stored values cannot be kept.
+     *
+     * @param replaced the stored state, which keeps what only the conversion would change; may be
+     *     empty
+     */
+    public byte[] write(String id, S state, int revision, byte[] replaced) {
         byte[] json = Kind.written("state", codecs(last()).stored(), state).json();
         if (revision == last()) return new RevisedJson(revision, json).stored();
         try {
-            Object former = state;
-            for (int from = last(); from > revision; from--) {
-                former =
-                        requireNonNull(
-                                steps.get(from - 1).back().apply(former), "it returned null");
-            }
-            Kind.Written<Object> written = Kind.written("state", codecs(revision).stored(), former);
-            Difference.require(state, migrated(id, revision, written.read()));
-            return new RevisedJson(revision, written.json()).stored();
+            RevisedJson kept = merged(id, state, revision, replaced);
+            if (kept.revision() == revision) return kept.stored();
+            // A member has been rolled back behind the stored revision.
+            Object value = decode(id, kept);
+            Object former = back(value, kept.revision(), revision);
+            return checked(id, former, revision, value, kept.revision()).stored();
         } catch (Throwable e) {
             throw AwaitsUpgrade.ofOthers(
                     "the new state of the entity %s cannot be converted back to revision %d (%s)"
                             .formatted(id, revision, FailureText.part(e)),
                     e);
         }
+    }
+
+    /** The state in that revision, or in the stored one if that is later. */
+    private RevisedJson merged(String id, S state, int revision, byte[] replaced) {
+        Optional<RevisedJson> old =
+                Optional.of(replaced).filter(bytes -> bytes.length > 0).map(RevisedJson::of);
+        int common = Math.max(revision, old.map(RevisedJson::revision).orElse(revision));
+        if (common >= last()) {
+            return checked(id, back(state, last(), revision), revision, state, last());
+        }
+        StateMerge merge =
+                new StateMerge(
+                        codecs(common).stored().event(),
+                        codecs(last()).stored().event(),
+                        former -> converted(id, former, common, last()),
+                        later -> back(later, last(), common));
+        Object former =
+                old.flatMap(stored -> readable(id, stored, common))
+                        .map(stored -> merge.of(stored, state))
+                        .orElseGet(() -> back(state, last(), common));
+        return checked(id, former, common, state, last());
+    }
+
+    private Optional<Object> readable(String id, RevisedJson stored, int revision) {
+        try {
+            return Optional.of(upTo(revision, id, stored));
+        } catch (RuntimeException e) {
+            // A repair replaces a state that no release reads, and so has nothing to keep.
+            return Optional.empty();
+        }
+    }
+
+    /** Writes the former value, and throws unless it is read as the later one. */
+    private RevisedJson checked(String id, Object former, int revision, Object later, int to) {
+        Kind.Written<Object> written = Kind.written("state", codecs(revision).stored(), former);
+        Difference.require(later, converted(id, written.read(), revision, to));
+        return new RevisedJson(revision, written.json());
     }
 }

@@ -96,7 +96,8 @@ final class LoadedEntity<S, C, E, R> {
             after = requireNonNull(kind.entity().apply(after, event.read()), "apply returned null");
             if (logged) last = event.json();
         }
-        events.add(write.event(last, result, kind.states().write(id, after, revision)));
+        byte[] replaced = result == Write.DELETE ? Frames.NONE : write.stored().state();
+        events.add(write.event(last, result, kind.states().write(id, after, revision, replaced)));
         return events;
     }
 

@@ -115,7 +115,8 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
     /** An earlier revision is kept, as by a restore, so that a corrected conversion reaches it. */
     private byte[] written(RevisedJson given) {
         if (given.revision() <= revision) return given.stored();
-        return kind.states().write(entity.id(), kind.states().read(entity.id(), given), revision);
+        S state = kind.states().read(entity.id(), given);
+        return kind.states().write(entity.id(), state, revision, stored().state());
     }
 
     private Decision<EntityEvent, EntityReply> delete() {

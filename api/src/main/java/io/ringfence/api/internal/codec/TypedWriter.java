@@ -40,6 +40,10 @@ final class TypedWriter {
         return writer.writeValueAsString(root(value));
     }
 
+    void write(Object value, JsonGenerator out) throws IOException {
+        writer.writeValue(out, root(value));
+    }
+
     /** The observer may be null. */
     void write(Object value, OutputStream out, ContainerWriter.Observer observer)
             throws IOException {
