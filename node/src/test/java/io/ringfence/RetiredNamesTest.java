@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.CoordinatedShutdown;
 import ch.qos.logback.classic.Level;
-import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.api.EventSourced;
@@ -25,7 +26,8 @@ class RetiredNamesTest {
 
     record Counted(long number) {}
 
-    record Money(@JsonValue long cents) {}
+    @JsonSerialize(using = ToStringSerializer.class)
+    record Money(long cents) {}
 
     /** Publishes positive numbers to an outbox that has no handler. */
     static final class Noting implements EventSourced<Long, Long, Noted, Long> {
@@ -50,7 +52,7 @@ class RetiredNamesTest {
     static final class Counting implements EventSourced<Long, Long, Counted, Money> {
         @Override
         public Set<String> retired() {
-            return Set.of("Noted.text");
+            return Set.of("Noted.text", "replies");
         }
 
         @Override

@@ -38,7 +38,7 @@ public final class Kind<S, C, E, R> {
     private final Class<?> commandClass;
     private final boolean replies;
     private final Codec<C, R> commands;
-    private final EventCodec<E> events;
+    private final JsonEvents<E> events;
     private final EventCodec<E> wholeEvents;
     private final Revisions<S> states;
     private final Supplier<MissingFields> group;
@@ -174,10 +174,10 @@ public final class Kind<S, C, E, R> {
         return written("event", events, event);
     }
 
-    static <T> Written<T> written(String role, EventCodec<T> codec, T value) {
+    static <T> Written<T> written(String role, JsonEvents<T> codec, T value) {
         try {
             byte[] json = codec.encode(value);
-            T read = codec.decode(json);
+            T read = codec.readBack(json);
             Difference.require(value, read);
             return new Written<>(json, read);
         } catch (RuntimeException e) {

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 /** Finds what one shape can write and another cannot read. Both are walked side by side. */
 public final class TypeComparison {
     private static final String NULL = "null";
+    private static final String IN_WRAPPER = " in a @JsonValue";
 
     /** Each reads the ones before it. A missing primitive is 0, and a missing wrapper is null. */
     private static final List<List<String>> WIDENING =
@@ -81,8 +82,8 @@ public final class TypeComparison {
         /** Whether the reader reads that number, although it has a smaller type for it. */
         public boolean fits(Object value) {
             for (List<String> sizes : WIDENING) {
-                int size = sizes.indexOf(read.orElse(""));
-                if (size < 0 || !sizes.contains(written)) continue;
+                int size = sizes.indexOf(read.orElse("").replace(IN_WRAPPER, ""));
+                if (size < 0 || !sizes.contains(written.replace(IN_WRAPPER, ""))) continue;
                 long sign = ((Number) value).longValue() >> ((Byte.SIZE << size) - 1);
                 return sign == 0 || sign == -1;
             }
@@ -207,7 +208,7 @@ public final class TypeComparison {
         String from = type.members().get(member);
         String to = reader.types().get(readersOwner).members().get(member);
         if (to != null) counterparts.put(owner + "." + member, readersOwner + "." + member);
-        if (to == null || !reads(from, to)) {
+        if (to == null || !reads(type.form(), from, to)) {
             if (to != null && joins(role, owner + "." + member, from, to)) return;
             Optional<String> read = Optional.ofNullable(to).map(name -> label(reader, name));
             gaps.add(new Gap(role, type.form(), owner, member, label(written, from), read));
@@ -218,7 +219,7 @@ public final class TypeComparison {
             gaps.add(new Gap(role, type.form(), owner, member, NULL, Optional.of("non-null")));
         }
         if (type.form() == Form.RECORD) compareAbsence(owner, readersOwner, member);
-        compareMembers(role, from, to);
+        compareMembers(role, TypeGraph.unwrapped(from), TypeGraph.unwrapped(to));
     }
 
     /** Compares a record with the subtype of the same name. Returns false if there is none. */
@@ -276,8 +277,16 @@ public final class TypeComparison {
     }
 
     /** Leaves the members of the two types aside. */
+    private boolean reads(Form owner, String from, String to) {
+        if (written.leavesOpen(from, to) || reader.leavesOpen(to, from)) return true;
+        // A missing field is an empty collection, but null if a class wraps that collection.
+        if (owner == Form.RECORD
+                && TypeGraph.isWrapped(from) != TypeGraph.isWrapped(to)
+                && from.contains("[")) return false;
+        return reads(TypeGraph.unwrapped(from), TypeGraph.unwrapped(to));
+    }
+
     private boolean reads(String from, String to) {
-        if (from.equals(TypeGraph.CUSTOM) || to.equals(TypeGraph.CUSTOM)) return true;
         Type one = written.types().get(from);
         Type other = reader.types().get(to);
         if (one != null || other != null) {
@@ -290,6 +299,11 @@ public final class TypeComparison {
     }
 
     private static String label(TypeGraph graph, String name) {
+        if (TypeGraph.isWrapped(name)) {
+            return label(graph, TypeGraph.unwrapped(name)) + IN_WRAPPER;
+        }
+        if (name.equals(TypeGraph.CUSTOM)) return "a type without a shape";
+        if (name.equals(TypeGraph.UNNAMED)) return "a type whose shape was not recorded";
         Type type = graph.types().get(name);
         if (type == null) return name;
         return name.contains("[")

@@ -26,8 +26,20 @@ public record TypeGraph(SortedMap<String, Type> types) {
     /** The record whose fields are the commands, events, replies and state that have a shape. */
     public static final String ROOT = "@";
 
-    /** A value whose JSON a Jackson module or an annotation defines. It matches any type. */
-    public static final String CUSTOM = "?";
+    /** A value whose JSON a Jackson module or an annotation defines. */
+    public static final String CUSTOM = "(custom)";
+
+    /** A type that cannot be stored or described. It matches any, so that it can be corrected. */
+    public static final String ANY = "(any)";
+
+    /**
+     * The type of a member that has no value, such as a constant. The builds before data format 6
+     * also wrote it for {@link #CUSTOM}, {@link #ANY} and {@link #WRAPPED} types.
+     */
+    public static final String UNNAMED = "?";
+
+    /** Precedes the type of a class's {@code JsonValue}, which is all the JSON of that class. */
+    public static final String WRAPPED = "=";
 
     /**
      * The record that lists fields with their {@link Absence}. No type refers to it, so the builds
@@ -153,6 +165,22 @@ public record TypeGraph(SortedMap<String, Type> types) {
     /** The simple name of a type's class, such as {@code Take} for {@code stock:Take#2}. */
     public static String simpleName(String type) {
         return type.replaceAll("^.*:|#.*$", "");
+    }
+
+    /** The type whose JSON that type has. */
+    public static String unwrapped(String type) {
+        return isWrapped(type) ? type.substring(WRAPPED.length()) : type;
+    }
+
+    public static boolean isWrapped(String type) {
+        return type.startsWith(WRAPPED);
+    }
+
+    /** Whether this graph says so little with that type that it may stand for the other. */
+    boolean leavesOpen(String type, String other) {
+        if (!type.equals(UNNAMED)) return unwrapped(type).equals(ANY);
+        // Before data format 5, a class with a builder was unnamed too.
+        return isWrapped(other) || other.equals(CUSTOM) || !types.containsKey(ABSENCES);
     }
 
     /** False for a plain value. */

@@ -81,6 +81,12 @@ final class AbsentValues {
         return found == null ? tryOnce(type) : found;
     }
 
+    /** Whether the class rejects its samples, rather than only the absence of a field. */
+    boolean rejectsSamples(JavaType type) {
+        return of(type).values().stream().anyMatch(each -> each.absence() == Absence.UNKNOWN)
+                && read(type, object(new Sample(type, 1), null, new HashMap<>())).isEmpty();
+    }
+
     private synchronized Map<String, Absent> tryOnce(JavaType type) {
         if (!begun.add(type)) return known.getOrDefault(type, Map.of());
         Map<Sample, Optional<String>> samples = new HashMap<>();

@@ -31,6 +31,11 @@ public record JsonEvents<E>(JsonType<E> event) implements EventCodec<E> {
 
     @Override
     public E decode(byte[] bytes) {
+        return event.readStored(bytes);
+    }
+
+    /** Decodes what {@link #encode} has just written, and so lacks no field. */
+    public E readBack(byte[] bytes) {
         return event.read(bytes);
     }
 }

@@ -23,6 +23,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -56,6 +57,7 @@ public final class JsonType<T> {
     private volatile Cached<ObjectReader> exactReader;
     private volatile Cached<JsonType<T>> used;
     private volatile Boolean ofKotlin;
+    private volatile Boolean untried;
     private volatile FlatRecords flat;
 
     private JsonType(
@@ -324,6 +326,23 @@ public final class JsonType<T> {
      */
     T read(byte[] bytes) {
         return read(asDeclared(bytes), null);
+    }
+
+    /**
+     * Like {@link #read(byte[])} for stored data, which may lack a field. It is read twice if no
+     * sample has shown what a constructor substitutes for such a field.
+     */
+    T readStored(byte[] bytes) {
+        T value = read(bytes);
+        if (untried == null) {
+            untried = ShapeWalk.hasUntriedClass(in(Feature.ORDERED_JSON.format()));
+        }
+        Optional<String> difference =
+                untried ? Difference.ignoringOrder(value, read(bytes)) : Optional.empty();
+        if (difference.isEmpty()) return value;
+        throw new IllegalArgumentException(
+                "a constructor gives %s another value at each read: use a constant, or none"
+                        .formatted(difference.get().split(" ", 2)[0]));
     }
 
     /** Like {@link #read(byte[])} for an operator's JSON, in which no value is coerced. */

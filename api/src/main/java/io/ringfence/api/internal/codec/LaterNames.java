@@ -24,16 +24,21 @@ public record LaterNames(List<Gap> gaps) {
      * the value is written again, which must neither lose such a name nor fill such a field.
      */
     public <T> T read(String role, JsonType<T> type, byte[] json) {
-        if (isEmpty()) return type.read(json);
+        if (isEmpty()) return value(role, type, json);
         T value;
         try {
-            value = type.read(json);
+            value = value(role, type, json);
         } catch (IllegalArgumentException e) {
             throw AwaitsUpgrade.ofUnknown(
                     TypeGate.unknownName(e).orElse("such a value (" + e.getMessage() + ")"), e);
         }
         requireKnown(role, type, new String(json, UTF_8), value);
         return value;
+    }
+
+    /** Only the leader reads a command, so its constructor may generate a missing id. */
+    private static <T> T value(String role, JsonType<T> type, byte[] json) {
+        return role.equals(ReleaseTypes.COMMANDS) ? type.read(json) : type.readStored(json);
     }
 
     /** The check of {@link #read}, for a value that has been read from that JSON. */

@@ -20,11 +20,7 @@ import java.util.stream.Stream;
  *
  * @param sent the fields of Kotlin classes in commands
  */
-record Refusals(
-        ReleaseTypes release,
-        ShapeWalk walk,
-        Map<String, ShapeWalk.Initial> initial,
-        Collection<KotlinField> sent) {
+record Refusals(ReleaseTypes release, ShapeWalk walk, Collection<KotlinField> sent) {
     List<String> of(TypeShape stored) {
         TypeShape shape = release.shape();
         if (shape.hasTypesOf(stored)) return lostDefaults(stored).toList();
@@ -109,23 +105,22 @@ record Refusals(
                 .filter(gap -> gap.read().isEmpty())
                 .flatMap(
                         gap ->
-                                whyNotAdded(gap.name()).stream()
+                                whyNotAdded(gap).stream()
                                         .map(why -> "the new field " + gap.name() + " " + why));
     }
 
-    private Optional<String> whyNotAdded(String field) {
-        if (initial.containsKey(field)) {
-            return initial.get(field)
-                    .whyNotConstant()
-                    .map(
-                            why ->
-                                    "has an initial value that is not known to be constant (it "
-                                            + why
-                                            + "), so older data could be read differently each"
-                                            + " time: use a constant, or none");
-        }
-        return Optional.ofNullable(walk.kotlinFields().get(field))
-                .flatMap(KotlinField::whyNotAdded);
+    private Optional<String> whyNotAdded(Gap field) {
+        return walk.whyNotConstant(field.owner(), field.member())
+                .map(
+                        why ->
+                                "has an initial value that is not known to be constant (it "
+                                        + why
+                                        + "), so older data could be read differently each"
+                                        + " time: use a constant, or none")
+                .or(
+                        () ->
+                                Optional.ofNullable(walk.kotlinFields().get(field.name()))
+                                        .flatMap(KotlinField::whyNotAdded));
     }
 
     private static String refusal(Misread field) {

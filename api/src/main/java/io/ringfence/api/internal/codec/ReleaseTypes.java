@@ -177,7 +177,7 @@ public final class ReleaseTypes {
 
     /** Why this release must not run in a group with that shape: a sentence for each name. */
     public List<String> refusals(TypeShape stored) {
-        return new Refusals(this, walk, initial, sent).of(stored);
+        return new Refusals(this, walk, sent).of(stored);
     }
 
     /** What this release can write only once its shape has replaced that one. */

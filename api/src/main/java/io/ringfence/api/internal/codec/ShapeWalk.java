@@ -8,9 +8,11 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
@@ -18,12 +20,17 @@ import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.ringfence.api.internal.values.ConstantDefault;
+import io.ringfence.api.internal.values.Fields;
 import io.ringfence.api.internal.values.KotlinClass;
+import io.ringfence.api.internal.values.VaryingValues;
 import io.ringfence.protocol.types.Absence;
 import io.ringfence.protocol.types.TypeGraph;
 import io.ringfence.protocol.types.TypeGraph.Form;
 import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.ArrayList;
@@ -76,29 +83,21 @@ final class ShapeWalk {
             boolean ofKotlin) {}
 
     /** A field of a Java class that has an initial value. */
-    record Initial(Class<?> owner, InitialValues.Slot slot, AbsentValues.Absent value) {
-        /** Only trials show what the code of a constructor or of a builder substitutes. */
-        Optional<String> whyNotConstant() {
-            Optional<String> why =
-                    slot.getter().getMember() instanceof Field field
-                            ? ConstantDefault.whyNotConstant(field)
-                            : Optional.empty();
-            return why.or(() -> Optional.of("differs between calls").filter(any -> value.varies()));
-        }
-    }
+    record Initial(Class<?> owner, InitialValues.Slot slot, AbsentValues.Absent value) {}
 
     private final SortedMap<String, TypeGraph.Type> types = new TreeMap<>();
     private final Map<String, Parts> parts = new HashMap<>();
     private final Map<Known, String> names = new HashMap<>();
     private final Map<String, KotlinField> kotlin = new TreeMap<>();
     private final Map<String, Described> records = new TreeMap<>();
+    private final Map<Class<?>, AnnotatedMember> wrappers = new HashMap<>();
     private final Set<String> withoutShape = new TreeSet<>();
     private JsonType<?> root;
     private JsonMapper mapper;
     private int depth;
 
-    /** How many classes with a builder contain the type that is being described. */
-    private int builders;
+    /** How many classes with a builder or a JsonValue contain the type that is being described. */
+    private int opaque;
 
     /**
      * Precedes the names of an entity's types, which other kinds may use too. A class that several
@@ -190,6 +189,46 @@ final class ShapeWalk {
         }
     }
 
+    /** What makes a Java class read another value each time for that field, if it is missing. */
+    Optional<String> whyNotConstant(String owner, String field) {
+        Described of = records.get(owner);
+        if (of == null || of.ofKotlin()) return Optional.empty();
+        AbsentValues.Absent value = of.root().absentValues().of(of.type()).get(field);
+        if (value == null || value.absence() == Absence.BLANK || value.absence() == Absence.NULL) {
+            return Optional.empty();
+        }
+        return of.fields().stream()
+                .filter(each -> each.getName().equals(field))
+                .findAny()
+                .flatMap(each -> storedIn(of.type(), each))
+                .flatMap(
+                        stored ->
+                                ConstantDefault.whyNotConstant(stored)
+                                        .or(() -> whyVarying(of, stored)))
+                .or(() -> Optional.of("differs between calls").filter(any -> value.varies()));
+    }
+
+    private static Optional<Field> storedIn(JavaType owner, BeanPropertyWriter field) {
+        return Fields.of(owner.getRawClass()).stored().stream()
+                .filter(each -> each.getName().equals(field.getMember().getName()))
+                .findAny();
+    }
+
+    private static Optional<String> whyVarying(Described of, Field field) {
+        AnnotatedMember creator = of.reader().getValueInstantiator().getWithArgsCreator();
+        return creator != null && creator.getMember() instanceof Constructor<?> constructor
+                ? VaryingValues.assignedTo(field, constructor)
+                : Optional.empty();
+    }
+
+    /** Whether a Java class of that type rejects the samples, so that only real data shows more. */
+    static boolean hasUntriedClass(JsonType<?> root) {
+        ShapeWalk walk = new ShapeWalk();
+        walk.add(TypeGraph.ROOT, root);
+        return walk.records.values().stream()
+                .anyMatch(of -> !of.ofKotlin() && root.absentValues().rejectsSamples(of.type()));
+    }
+
     /** The classes and fields whose JSON the graph does not describe. */
     Set<String> withoutShape() {
         return withoutShape;
@@ -214,7 +253,7 @@ final class ShapeWalk {
 
     /** {@code place} is the name of the field that has the type. */
     private String nameOf(JavaType type, String place) {
-        if (depth > TypeWalk.DEPTH_MAX) return TypeGraph.CUSTOM;
+        if (depth > TypeWalk.DEPTH_MAX) return TypeGraph.ANY;
         depth++;
         try {
             Class<?> raw = SAME_JSON.getOrDefault(type.getRawClass(), type.getRawClass());
@@ -229,7 +268,7 @@ final class ShapeWalk {
             return plain && !raw.isEnum() ? raw.getName() : named(type);
         } catch (JsonMappingException | InaccessibleObjectException | IllegalArgumentException e) {
             // TypeWalk reports the type, and a group that has data starts nevertheless.
-            return TypeGraph.CUSTOM;
+            return TypeGraph.ANY;
         } finally {
             depth--;
         }
@@ -285,7 +324,7 @@ final class ShapeWalk {
             JsonNode json = mapper.valueToTree(constant);
             // A constant of a sealed type is wrapped in an object that names its class.
             labels.put(constant, (json.size() == 1 ? json.iterator().next() : json).asText());
-            members.put(labels.get(constant), TypeGraph.CUSTOM);
+            members.put(labels.get(constant), TypeGraph.UNNAMED);
         }
         return name;
     }
@@ -296,10 +335,12 @@ final class ShapeWalk {
         JsonDeserializer<?> reader =
                 JsonMappers.contextOf(mapper).findContextualValueDeserializer(type, null);
         JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
+        if (writer instanceof JsonValueSerializer) return wrapped(type);
+        if (reader instanceof AbstractDeserializer) return TypeGraph.ANY;
         boolean ofFields = writer instanceof BeanSerializer || writer instanceof UnknownSerializer;
         boolean built = reader instanceof BuilderBasedDeserializer;
-        // A shape changes how Kotlin's fields are read, and data format 4 ended at builders.
-        boolean hidden = builders > 0 && KotlinClass.of(type.getRawClass()) != null;
+        // A shape changes how Kotlin's fields are read, and earlier shapes ended at opaque classes.
+        boolean hidden = opaque > 0 && KotlinClass.of(type.getRawClass()) != null;
         if (!ofFields || hidden || !(built || reader instanceof BeanDeserializer)) {
             return custom("the class " + type.getRawClass().getSimpleName());
         }
@@ -308,7 +349,7 @@ final class ShapeWalk {
         String name = newName(type, Form.RECORD);
         SortedMap<String, String> members =
                 define(name, Form.RECORD, (value, test) -> anyWritten(fields, value, test));
-        if (built) builders++;
+        if (built) opaque++;
         for (BeanPropertyWriter field : fields) {
             String place = name + "." + field.getName();
             members.put(
@@ -317,11 +358,40 @@ final class ShapeWalk {
                             ? custom("the field " + place)
                             : nameOf(field.getType(), place));
         }
-        if (built) builders--;
+        if (built) opaque--;
         boolean ofKotlin = !built && addKotlinFields(type, name, fields);
         records.put(
                 name, new Described(root, type, (BeanDeserializerBase) reader, fields, ofKotlin));
         return name;
+    }
+
+    /** A missing field of such a class is null, so a primitive value counts as its wrapper. */
+    private String wrapped(JavaType type) {
+        String simple = type.getRawClass().getSimpleName();
+        AnnotatedMember value =
+                mapper.getSerializationConfig().introspect(type).findJsonValueAccessor();
+        if (value == null || TypeWalk.isCustomized(value)) return custom("the class " + simple);
+        // Until its value is described, the class may be found within that value.
+        names.put(keyOf(type, Form.RECORD), TypeGraph.WRAPPED + TypeGraph.ANY);
+        value.fixAccess(true);
+        wrappers.put(type.getRawClass(), value);
+        JavaType content = value.getType();
+        opaque++;
+        String name =
+                content.isPrimitive()
+                        ? ClassUtil.wrapperType(content.getRawClass()).getName()
+                        : nameOf(content, prefix + simple);
+        opaque--;
+        names.put(keyOf(type, Form.RECORD), TypeGraph.WRAPPED + TypeGraph.unwrapped(name));
+        return known(type, Form.RECORD);
+    }
+
+    /** The {@code JsonValue} of an object, or the object itself if the graph knows of none. */
+    Object unwrapped(Object value) {
+        for (Map.Entry<Class<?>, AnnotatedMember> each : wrappers.entrySet()) {
+            if (each.getKey().isInstance(value)) return each.getValue().getValue(value);
+        }
+        return value;
     }
 
     private String custom(String subject) {
@@ -374,7 +444,7 @@ final class ShapeWalk {
     private String key(JavaType type, String place) {
         String name = nameOf(type, place);
         if (types.containsKey(name) && isReadFromText(type)) {
-            types.get(name).members().put(AS_TEXT, TypeGraph.CUSTOM);
+            types.get(name).members().put(AS_TEXT, TypeGraph.UNNAMED);
         }
         return name;
     }
@@ -411,9 +481,11 @@ final class ShapeWalk {
         return names.get(keyOf(type, form));
     }
 
-    /** A class that is also used outside a builder keeps the shapes of its Kotlin classes there. */
+    /**
+     * A class that is also used outside an opaque one keeps the shapes of its Kotlin classes there.
+     */
     private Known keyOf(JavaType type, Form form) {
-        return new Known(mapper, type, form, builders > 0 && seesKotlin(type));
+        return new Known(mapper, type, form, opaque > 0 && seesKotlin(type));
     }
 
     private String newName(JavaType type, Form form) {

@@ -104,7 +104,10 @@ public final class TypeGate {
             // A subclass that no annotation names is written as its declared type, or not at all.
             if (member == null) return false;
             boolean isNull = declared == null || declared instanceof ShapeWalk.OmittedNull;
+            TypeGraph.Type of = graph.types().get(owner);
+            String named = of.members().getOrDefault(member, TypeGraph.ANY);
             Object value = isNull ? null : content(declared);
+            if (TypeGraph.isWrapped(named)) value = unwrapped(value);
             for (Gap gap : byOwner.getOrDefault(owner, List.of())) {
                 if (!gap.member().equals(member) || (isIgnored(gap) && !inKey)) continue;
                 if (gap.isOfNull() ? !isNull : value != null && gap.fits(value)) continue;
@@ -113,14 +116,19 @@ public final class TypeGate {
                 return true;
             }
             if (value == null) return false;
-            TypeGraph.Type of = graph.types().get(owner);
-            String type = of.members().get(member);
+            String type = TypeGraph.unwrapped(named);
             ShapeWalk.Parts parts = walk.partsOf(type);
             if (parts == null) return false;
             boolean key = of.form() == Form.MAP && member.equals(TypeGraph.KEY);
             if (key && finds(type, ShapeWalk.AS_TEXT, null, true)) return true;
             return parts.any(value, (name, part) -> finds(type, name, part, inKey || key));
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the walk returns its argument for any other class
+    private Object unwrapped(Object value) {
+        Object inner = walk.unwrapped(value);
+        return inner == value ? value : unwrapped(content(inner));
     }
 
     private static Object content(Object value) {

@@ -3,6 +3,7 @@ package io.ringfence.api.internal.values;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.invoke.LambdaMetafactory;
 import java.lang.invoke.MethodType;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -129,9 +130,22 @@ final class ClassCode {
     /** The text of a string concatenation, in which the character 1 stands for each argument. */
     String recipe(int index) throws ClassNotFoundException {
         ByteBuffer methods = ByteBuffer.wrap(attributes.get("BootstrapMethods"));
+        return (String) constant(methods.getChar(bootstrap(methods, index) + 4));
+    }
+
+    /** The method behind a lambda or a method reference; null for anything else dynamic. */
+    Member lambda(int index) throws ClassNotFoundException {
+        ByteBuffer methods = ByteBuffer.wrap(attributes.get("BootstrapMethods"));
+        int at = bootstrap(methods, index);
+        Member factory = member(link(methods.getChar(at)).second());
+        if (factory.owner() != LambdaMetafactory.class) return null;
+        return member(link(methods.getChar(at + 6)).second());
+    }
+
+    private int bootstrap(ByteBuffer methods, int index) {
         int at = 2;
         for (int i = 0; i < link(index).first(); i++) at += 4 + 2 * methods.getChar(at + 2);
-        return (String) constant(methods.getChar(at + 4));
+        return at;
     }
 
     private Link link(int index) {

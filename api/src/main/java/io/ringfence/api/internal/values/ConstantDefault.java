@@ -1,5 +1,20 @@
 package io.ringfence.api.internal.values;
 
+import static io.ringfence.api.internal.values.Opcodes.DYNAMIC;
+import static io.ringfence.api.internal.values.Opcodes.FIRST_RETURN;
+import static io.ringfence.api.internal.values.Opcodes.GET_FIELD;
+import static io.ringfence.api.internal.values.Opcodes.GET_STATIC;
+import static io.ringfence.api.internal.values.Opcodes.INTERFACE;
+import static io.ringfence.api.internal.values.Opcodes.LOAD_THIS;
+import static io.ringfence.api.internal.values.Opcodes.NEW;
+import static io.ringfence.api.internal.values.Opcodes.PUT_FIELD;
+import static io.ringfence.api.internal.values.Opcodes.PUT_STATIC;
+import static io.ringfence.api.internal.values.Opcodes.RETURN;
+import static io.ringfence.api.internal.values.Opcodes.SPECIAL;
+import static io.ringfence.api.internal.values.Opcodes.STATIC;
+import static io.ringfence.api.internal.values.Opcodes.THROW;
+import static io.ringfence.api.internal.values.Opcodes.VIRTUAL;
+
 import io.ringfence.api.internal.values.ClassCode.Member;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
@@ -29,23 +44,6 @@ import java.util.Optional;
 public final class ConstantDefault {
     private static final int STEPS_MAX = 100_000;
     private static final int DEPTH_MAX = 50;
-
-    /** The instructions that this class runs itself; {@link Bytecode} runs the others. */
-    private static final int LOAD_THIS = 42;
-
-    private static final int FIRST_RETURN = 172;
-    private static final int RETURN = 177;
-    private static final int GET_STATIC = 178;
-    private static final int PUT_STATIC = 179;
-    private static final int GET_FIELD = 180;
-    private static final int PUT_FIELD = 181;
-    private static final int VIRTUAL = 182;
-    private static final int SPECIAL = 183;
-    private static final int STATIC = 184;
-    private static final int INTERFACE = 185;
-    private static final int DYNAMIC = 186;
-    private static final int NEW = 187;
-    private static final int THROW = 191;
 
     /** Stands for an object until its constructor has been followed, and for a lambda. */
     private static final class Draft {

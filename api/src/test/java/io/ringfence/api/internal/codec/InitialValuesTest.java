@@ -323,7 +323,7 @@ class InitialValuesTest {
     @Test
     void whatHasNoShapeIsNamed() {
         assertThat(of(Priced.class).types().withoutShape())
-                .containsExactly("the class Money", "the field Priced.owners");
+                .containsExactly("the field Priced.owners");
         assertThat(of(Both.class).types().withoutShape()).isEmpty();
     }
 }

@@ -470,14 +470,19 @@ class ReleaseTypesTest {
     }
 
     @Test
-    void aTypeThatAModuleWritesMatchesAny() {
+    void aTypeThatAModuleWritesMatchesNoTypeWithAShape() {
         SimpleModule module =
                 new SimpleModule().addSerializer(Seat.class, ToStringSerializer.instance);
         JsonMappers mappers = new JsonMappers(List.of(module));
         Type type = new TypeReference<Box<Seat>>() {}.getType();
         Release custom = new Release(JsonType.of(mappers, JsonForm.WITHOUT_EMPTY, type), Set.of());
-        assertThat(custom.shape().text()).contains("Box record\n value ?\n");
-        assertAlike(custom, of(new TypeReference<Box<String>>() {}));
+        assertThat(custom.shape().text()).contains("Box record\n value (custom)\n");
+        Release text = of(new TypeReference<Box<String>>() {});
+        assertThat(text.refusalsAfter(custom)).hasSize(1);
+        assertThat(custom.refusalsAfter(text))
+                .singleElement()
+                .asString()
+                .contains("Box.value was changed from java.lang.String to a type without a shape");
     }
 
     interface Open {}
