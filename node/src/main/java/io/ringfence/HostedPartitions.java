@@ -21,6 +21,7 @@ import io.ringfence.entity.internal.EntityMachine;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.entity.internal.client.KindClient;
+import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.internal.NodeGroups;
 import io.ringfence.internal.calls.OperatorCall.Action;
 import io.ringfence.internal.calls.OutboxChange;
@@ -40,12 +41,16 @@ import io.ringfence.internal.table.TableRelease;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
+import io.ringfence.protocol.Rejection;
 import io.ringfence.table.StateTable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,6 +75,7 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     private final HostedGroup<?, ?> table;
     private final Map<String, EntityClient<?, ?, ?>> entities = new ConcurrentHashMap<>();
     private final List<StateTable<?>> tables = new CopyOnWriteArrayList<>();
+    private final Purge.Host purges = new Purge.Host(this::calls, this::writtenTables);
     private volatile Optional<NodePartitions<C, R>> current = Optional.empty();
     private volatile PartitionCalls calls;
     private volatile String url = "";
@@ -303,10 +309,11 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      *
      * <p>The result has a sentence for each place that may still have such data, such as a dead
      * letter or a history. After {@code Unknown} the purge is incomplete. Never completes
-     * exceptionally.
+     * exceptionally. For personal data, use {@link #erase}.
      */
     public CompletionStage<Outcome<List<String>>> purge(Duration within) {
-        return table.delivered(startPurge(within).outcome());
+        return table.delivered(
+                startPurge(within).outcome().thenApply(o -> o.map(Purge.Report::remaining)));
     }
 
     /**
@@ -315,12 +322,59 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
      * @hidden
      */
     public Purge startPurge(Duration within) {
-        List<String> histories =
-                tables().stream()
-                        .filter(t -> t.history().isPresent())
-                        .map(StateTable::name)
-                        .toList();
-        return Purge.start(this::calls, histories, within);
+        return Purge.start(purges, within);
+    }
+
+    /**
+     * Erases entities from all that Ringfence has written: it deletes them with their timers,
+     * {@link #purge purges}, and deletes their rows from the tables and the histories. A key may be
+     * that of an entity that was deleted earlier. The call needs all nodes, and can be repeated.
+     * All its keys share one purge, and so do the calls that wait for one, on any node. Allow it
+     * minutes.
+     *
+     * <p>{@code Done} means that the entities are gone. Its result has a sentence for each copy
+     * that Ringfence cannot reach, such as a backup. {@code Unknown} names what remains, such as a
+     * dead letter of one of the entities. After {@code Rejected} nothing was changed. Never
+     * completes exceptionally.
+     *
+     * @param keys by the name of their kind, as in {@code Map.of("customer", List.of("ann"))}
+     */
+    public CompletionStage<Outcome<List<String>>> erase(
+            Map<String, ? extends Collection<String>> keys, Duration within) {
+        try {
+            return table.delivered(startErasure(keys, within).outcome().thenApply(Purge::erased));
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.completedFuture(
+                    new Outcome.Rejected<>(new Rejection.BadRequest(e.getMessage())));
+        }
+    }
+
+    /**
+     * Like {@link #erase}, with its progress.
+     *
+     * @throws IllegalArgumentException if a kind or a key is invalid, or there is no key
+     * @hidden
+     */
+    public Purge startErasure(Map<String, ? extends Collection<String>> keys, Duration within) {
+        Set<String> ids = new LinkedHashSet<>();
+        keys.forEach(
+                (kind, all) -> {
+                    if (kind(kind).isEmpty()) {
+                        throw new IllegalArgumentException(
+                                "the kind must be one of the group's: " + kindNames());
+                    }
+                    all.forEach(key -> ids.add(EntityIds.of(kind, key)));
+                });
+        if (ids.isEmpty()) throw new IllegalArgumentException("an erasure needs at least one key");
+        return Purge.erase(purges, ids, within);
+    }
+
+    /** A trial has none, because their databases belong to the group that it copies. */
+    private List<TableDefinition<?>> writtenTables() {
+        if (current.filter(node -> HostSetup.isTrial(node.host().system())).isPresent()) {
+            return List.of();
+        }
+        return tables.stream().<TableDefinition<?>>map(StateTable::definition).toList();
     }
 
     /**
@@ -407,21 +461,17 @@ public final class HostedPartitions<C, R> implements PartitionedClient<C, R> {
     }
 
     /**
-     * The history of a kind, from the first of this node's tables that has one. A trial has none,
-     * because the database belongs to the group that it copies.
+     * The history of a kind, from the first of this node's tables that has one.
      *
      * @hidden
      */
     public Optional<Timeline> timeline(String kind) {
-        if (current.filter(node -> HostSetup.isTrial(node.host().system())).isPresent()) {
-            return Optional.empty();
-        }
         Optional<EntityMachine> machine = EntityMachine.in(group.machine());
-        return tables.stream()
+        return writtenTables().stream()
                 .filter(each -> each.history().isPresent())
-                .filter(each -> each.definition().kindOf(group.name(), machine).name().equals(kind))
+                .filter(each -> each.kindOf(group.name(), machine).name().equals(kind))
                 .findFirst()
-                .map(each -> new Timeline(each.definition()));
+                .map(Timeline::new);
     }
 
     /**

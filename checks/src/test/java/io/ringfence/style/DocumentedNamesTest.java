@@ -108,7 +108,7 @@ class DocumentedNamesTest {
                 .hasSizeGreaterThan(50)
                 .allMatch(
                         name -> classes(name.split("\\.")[0]).contains(" " + name.split("\\.")[1]));
-        assertThat(found("\\b([A-Z]\\w+(?:Test|IT))\\b(?![. ]java| \\{|::)", MANUAL))
+        assertThat(found("\\b(?!COMMIT)([A-Z]\\w+(?:Test|IT))\\b(?![. ]java| \\{|::)", MANUAL))
                 .hasSizeGreaterThan(50)
                 .noneMatch(name -> classes(name).isEmpty());
     }

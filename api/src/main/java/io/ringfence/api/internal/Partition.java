@@ -39,6 +39,11 @@ public record Partition(int number, int count) {
         return hash(sender) << Integer.SIZE | hash(receiver);
     }
 
+    /** Whether the messages of that {@link #pair} may be from that key. */
+    public static boolean isFrom(long pair, String sender) {
+        return pair >>> Integer.SIZE == hash(sender);
+    }
+
     private static long hash(String key) {
         CRC32C crc = new CRC32C();
         crc.update(Objects.requireNonNull(key, "the key is null").getBytes(StandardCharsets.UTF_8));

@@ -21,6 +21,9 @@ public sealed interface Repair {
     /** An empty {@code digest} matches any state. */
     record Delete(String id, String digest) implements Repair {}
 
+    /** Deletes the entity if it exists. Otherwise its entry does not have the id. */
+    record Erase(String id) implements Repair {}
+
     /**
      * Leaves an existing entity as it is, unless it {@code replaces}.
      *
@@ -44,6 +47,7 @@ public sealed interface Repair {
         if (this instanceof Replace c)
             return join("r", c.digest(), Optional.of(c.state()), List.of());
         if (this instanceof Delete c) return join("D", c.digest(), Optional.empty(), List.of());
+        if (this instanceof Erase) return join("e", "", Optional.empty(), List.of());
         Import c = (Import) this;
         List<byte[]> timers = c.timers().map(Repair::encoded).stream().toList();
         return join(c.replaces() ? "o" : "i", c.digest(), c.state(), timers);
@@ -77,6 +81,7 @@ public sealed interface Repair {
         return switch (Frames.text(parts.get(0))) {
             case "R", "r" -> new Replace(id, state(parts).orElseThrow(), digest);
             case "D" -> new Delete(id, digest);
+            case "e" -> new Erase(id);
             case "I", "i" -> new Import(id, state(parts), timers(parts), false, digest);
             case "O", "o" -> new Import(id, state(parts), timers(parts), true, digest);
             default -> throw AwaitsUpgrade.ofUnknown("this repair of an entity", null);

@@ -18,6 +18,7 @@ import io.ringfence.app.command.data.PutCommand;
 import io.ringfence.app.command.data.TransactionCommand;
 import io.ringfence.app.command.data.WatchCommand;
 import io.ringfence.app.command.internal.EntityCommands;
+import io.ringfence.app.command.internal.EraseCommand;
 import io.ringfence.app.command.internal.InitCommand;
 import io.ringfence.app.command.internal.PurgeCommand;
 import io.ringfence.app.command.internal.SecretsCommand;
@@ -78,6 +79,7 @@ final class CommandTree {
                     Map.entry("entity", EntityCommands.class),
                     Map.entry("entity replace", EntityCommands.Replace.class),
                     Map.entry("entity delete", EntityCommands.Delete.class),
+                    Map.entry("erase", EraseCommand.class),
                     Map.entry("new-epoch", GroupCommands.NewEpoch.class),
                     Map.entry("promote", GroupCommands.Promote.class),
                     Map.entry("step-down", GroupCommands.StepDown.class),

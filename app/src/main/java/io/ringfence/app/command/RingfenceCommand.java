@@ -36,7 +36,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  0  done",
             "  1  not done: rejected, not found, a condition failed, cannot start",
             "  2  wrong usage",
-            "  3  unknown: it may have been done"
+            "  3  unknown: it may have been done",
+            "  4  incomplete: erase names what remains"
         })
 public final class RingfenceCommand {
     @Option(

@@ -91,6 +91,7 @@ class AccessTest {
         "PUT, /v1/entities/stock?key=tea",
         "DELETE, /v1/entities/stock?key=coffee",
         "POST, /v1/purge?seconds=1",
+        "POST, /v1/erase?seconds=1",
         "GET, /groups/shop-0/v1/backup",
         "POST, /v1/partitions/snapshot",
         "POST, /v1/partitions/freeze?timeout=x",

@@ -2,68 +2,61 @@ package io.ringfence.app.command;
 
 import static io.ringfence.Secret.SECRET;
 import static io.ringfence.Secret.filesWithSecret;
-import static io.ringfence.Secret.hasSecret;
 import static io.ringfence.TestMember.TIMEOUT;
 import static io.ringfence.TestMember.done;
+import static io.ringfence.app.command.ErasureShop.HOSTS;
+import static io.ringfence.app.command.ErasureShop.SERVERS;
+import static io.ringfence.app.command.ErasureShop.SHOP;
+import static io.ringfence.app.command.ErasureShop.await;
+import static io.ringfence.app.command.ErasureShop.customers;
+import static io.ringfence.app.command.ErasureShop.relationFiles;
+import static io.ringfence.app.command.ErasureShop.reports;
+import static io.ringfence.app.command.ErasureShop.root;
+import static io.ringfence.app.command.ErasureShop.routesWithSecret;
+import static io.ringfence.app.command.ErasureShop.snapshotOnAllReplicas;
+import static io.ringfence.app.command.ErasureShop.sql;
+import static io.ringfence.app.command.ErasureShop.start;
+import static io.ringfence.app.command.ErasureShop.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import io.ringfence.Group;
+import io.ringfence.HostedPartitions;
 import io.ringfence.PartitionStatus;
-import io.ringfence.ReadModel;
-import io.ringfence.ReplicaHost;
-import io.ringfence.ReplicaSetup;
-import io.ringfence.ReplicaStatus;
-import io.ringfence.TestMember;
-import io.ringfence.TestPorts;
-import io.ringfence.TestSettings;
 import io.ringfence.api.Changes;
 import io.ringfence.api.Consistency;
-import io.ringfence.api.Context;
-import io.ringfence.api.Decision;
 import io.ringfence.api.Outcome;
 import io.ringfence.api.PartitionedClient;
 import io.ringfence.api.internal.Partition;
+import io.ringfence.app.command.ErasureShop.Customer;
 import io.ringfence.app.command.support.Exit;
-import io.ringfence.entity.Entity;
-import io.ringfence.entity.EntityClient;
 import io.ringfence.entity.internal.EntityQuery;
 import io.ringfence.entity.internal.EntityReply;
 import io.ringfence.entity.internal.store.EntityDirectory;
-import io.ringfence.http.HttpListening;
-import io.ringfence.http.OperatorHttp;
-import io.ringfence.http.Token;
 import io.ringfence.internal.ReplicaFiles;
-import io.ringfence.persistence.Journal;
-import io.ringfence.protocol.EntryId;
+import io.ringfence.internal.calls.Purge;
+import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.Rejection;
-import io.ringfence.table.StateTable;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,126 +68,29 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Erases an entity on three nodes with embedded databases, and searches for what is left of it. At
- * last one node loses segments.
+ * Purges and erases entities, and searches for what is left of them. At last one node loses
+ * segments.
  */
 @Tag("ci")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ErasureTest {
     private static final int LATE = 8;
+    private static final Duration LIMIT = Duration.ofMinutes(5);
 
-    private static final Group<?, ?, ?> SHOP =
-            Group.of("shop", new Customer()).withPartitions(2).withVoters("r1", "r2", "r3");
-
-    /** A backup keeps its snapshot for ten of these intervals, and a purge waits for that. */
-    private static final Config SETTINGS =
-            ConfigFactory.parseString("ringfence { inspector = on, snapshots.retransmit = 200 ms }")
-                    .withFallback(TestSettings.PARTITIONS);
-
-    private static final List<String> ADDRESSES =
-            Stream.generate(() -> "127.0.0.1:" + TestPorts.free()).limit(3).toList();
-    private static final List<ReplicaHost<?, ?>> HOSTS = new ArrayList<>();
-    private static final List<OperatorHttp> SERVERS = new ArrayList<>();
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
-
-    @TempDir private static Path root;
-    private static ReadModel reports;
+    /** The id of a dead letter, and the command that drops it. */
+    private static final Pattern REMEDY =
+            Pattern.compile("([0-9/.]+)\\. For each, run ringfence (outbox drop [^,\\n]+)");
 
     private final Terminal terminal = new Terminal();
 
-    public static final class Customer implements Entity<String, Customer.Command, String, String> {
-        public enum Action {
-            NAME,
-            MAIL,
-            FAIL,
-            DELETE
-        }
-
-        public record Command(Action action, String id, String text) {}
-
-        @Override
-        public String name() {
-            return "customer";
-        }
-
-        @Override
-        public String key(Command command) {
-            return command.id();
-        }
-
-        @Override
-        public String empty() {
-            return "";
-        }
-
-        @Override
-        public Decision<String, String> decide(String state, Context context, Command c) {
-            return switch (c.action()) {
-                case NAME -> Decision.persist(c.text(), c.text());
-                case MAIL -> Decision.publish("mails").persist(c.text(), "");
-                case FAIL -> throw new IllegalArgumentException("refused for " + state);
-                case DELETE -> delete().reply("");
-            };
-        }
-
-        @Override
-        public String apply(String state, String event) {
-            return event;
-        }
-    }
-
     @BeforeAll
-    static void start() throws Exception {
-        reports = new ReadModel(root.resolve("reports"));
-        Files.writeString(
-                root.resolve("tokens"),
-                """
-                #BEGIN-TOKENS
-                root name=root all
-                operator name=operator operate inspect
-                #END-TOKENS
-                """);
-        for (int node = 0; node < ADDRESSES.size(); node++) start(node);
-        TestMember.awaitPreferredLeaders(HOSTS.get(0), SHOP);
-    }
-
-    private static void start(int number) throws IOException, InterruptedException {
-        String node = SHOP.voters().get(number);
-        var table = StateTable.of("customers", Customer.class, reports.source());
-        HOSTS.add(
-                ReplicaSetup.of(SHOP, root.resolve(node))
-                        .withOverrides(SETTINGS)
-                        .withTable(SHOP, table.withHistory(Duration.ofDays(1)))
-                        .withNode(node, ADDRESSES.get(number))
-                        .withSeeds(ADDRESSES.get(0))
-                        .start());
-        HttpListening listening =
-                HttpListening.at("127.0.0.1", 0).withToken(Token.read(root.resolve("tokens")));
-        SERVERS.add(OperatorHttp.start(HOSTS.get(number), listening));
+    static void startTheShop(@TempDir Path directory) throws Exception {
+        ErasureShop.start(directory);
     }
 
     @AfterAll
-    static void stop() {
-        SERVERS.forEach(OperatorHttp::close);
-        HOSTS.parallelStream().forEach(ReplicaHost::close);
-        reports.close();
-    }
-
-    private static EntityClient<String, Customer.Command, String> customers(int node) {
-        return HOSTS.get(node).entities(Customer.class);
-    }
-
-    private static Outcome<String> submit(
-            int node, Customer.Action action, String id, String text) {
-        Map<String, String> metadata = id.equals("ann") ? Map.of("user", SECRET) : Map.of();
-        return customers(node)
-                .submit(new Customer.Command(action, id, text), metadata, TIMEOUT)
-                .toCompletableFuture()
-                .join();
-    }
-
-    private static void await(Runnable assertion) {
-        TestMember.await(HOSTS.get(0).system(), assertion);
+    static void stopTheShop() {
+        ErasureShop.stop();
     }
 
     private int run(String token, String... line) {
@@ -235,6 +131,7 @@ class ErasureTest {
         String report = underWrites(() -> succeed("purge"));
 
         assertThat(terminal.err()).contains("waiting for ");
+        assertThat(report).doesNotContain("Purged");
         assertThat(report.lines().filter(line -> line.startsWith("- "))).hasSize(1);
         reports.execute(report.substring(report.indexOf("DELETE FROM")).replace("KEY", "ann"));
         for (String node : SHOP.voters()) assertThat(filesWithSecret(root.resolve(node))).isEmpty();
@@ -252,30 +149,8 @@ class ErasureTest {
         assertThat(reports.strings("SELECT entry FROM customers_history WHERE gap AND key = 'bob'"))
                 .isEmpty();
         assertThat(filesWithSecret(root.resolve("reports"))).isNotEmpty();
-        scrubTheReportsAsTheManualSays();
+        ErasureScript.run(reports.source());
         assertThat(filesWithSecret(root.resolve("reports"))).isEmpty();
-    }
-
-    private static void scrubTheReportsAsTheManualSays() {
-        reports.execute("ANALYZE customers, customers_history");
-        String newest = reports.strings("SELECT pg_current_xact_id()::xid").get(0);
-        String older =
-                ("SELECT pid FROM pg_stat_activity WHERE greatest(age(backend_xmin),"
-                                + " age(backend_xid)) > age('%s'::xid)")
-                        .formatted(newest);
-        await(() -> assertThat(reports.strings(older)).isEmpty());
-        Stream.of(
-                        "VACUUM FULL customers, customers_history",
-                        "VACUUM FULL pg_statistic",
-                        "SELECT pg_switch_wal()",
-                        "CHECKPOINT")
-                .forEach(reports::execute);
-        for (int left = reports.strings("SELECT name FROM pg_ls_waldir()").size();
-                left > 0;
-                left--) {
-            reports.execute("INSERT INTO events DEFAULT VALUES");
-            reports.execute("SELECT pg_switch_wal()");
-        }
     }
 
     /** Returns the last write. Each node has a session, which remembers its last reply. */
@@ -308,20 +183,6 @@ class ErasureTest {
         return last.at().index();
     }
 
-    private static void snapshotOnAllReplicas() {
-        var shop = HOSTS.get(0).partitioned(SHOP);
-        List<EntryId> expected = new ArrayList<>();
-        for (Outcome<EntryId> marker : shop.snapshot(TIMEOUT).toCompletableFuture().join()) {
-            expected.addAll(Collections.nCopies(HOSTS.size(), marker.orElseThrow()));
-        }
-        await(
-                () ->
-                        assertThat(shop.cluster().toCompletableFuture().join())
-                                .flatMap(PartitionStatus::replicas)
-                                .map(ReplicaStatus::snapshot)
-                                .isEqualTo(expected));
-    }
-
     @SuppressWarnings("unchecked") // each group of entities has these types
     private static Outcome<Changes<EntityReply>> changesFrom(Index from) {
         var shop = (PartitionedClient<Object, EntityReply>) HOSTS.get(0).partitioned(SHOP);
@@ -330,29 +191,6 @@ class ErasureTest {
                 .thenCompose(partition -> partition.changes(follow, from, TIMEOUT))
                 .toCompletableFuture()
                 .join();
-    }
-
-    /** The files of the journal, of its TOAST table, and of the statistics. */
-    private static List<String> relationFiles(int node) throws SQLException {
-        return sql(
-                node,
-                "SELECT current_setting('data_directory') || '/' ||"
-                    + " pg_relation_filepath(unnest(ARRAY[oid, reltoastrelid])) FROM pg_class WHERE"
-                    + " relname = 'event_journal'");
-    }
-
-    private static List<String> sql(int node, String sql) throws SQLException {
-        List<String> rows = new ArrayList<>();
-        try (Connection connection =
-                        Journal.database(HOSTS.get(node).system().settings().config())
-                                .connect(TIMEOUT);
-                Statement statement = connection.createStatement()) {
-            if (!statement.execute(sql)) return rows;
-            try (ResultSet row = statement.getResultSet()) {
-                while (row.next()) rows.add(row.getString(1));
-            }
-        }
-        return rows;
     }
 
     /** Each write must succeed, and a watch must see all of them. */
@@ -391,41 +229,6 @@ class ErasureTest {
         return root.resolve(name);
     }
 
-    private static List<String> routesWithSecret() {
-        List<String> paths =
-                new ArrayList<>(
-                        List.of(
-                                "/v1/partitions",
-                                "/v1/inspect/entity?kind=customer&key=ann",
-                                "/v1/inspect/entities?kind=customer",
-                                "/metrics"));
-        for (String group : List.of("", "/groups/shop-0", "/groups/shop-1")) {
-            Stream.of(
-                            "status",
-                            "cluster",
-                            "outboxes",
-                            "inspect/entries?limit=500",
-                            "inspect/entries?search=" + SECRET.substring(0, 4),
-                            "inspect/state",
-                            "inspect/timers")
-                    .forEach(path -> paths.add(group + "/v1/" + path));
-        }
-        return paths.stream()
-                .filter(path -> SERVERS.stream().anyMatch(server -> hasSecret(get(server, path))))
-                .toList();
-    }
-
-    private static byte[] get(OperatorHttp server, String path) {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(server.urlAt("127.0.0.1") + path))
-                        .header("Authorization", "Bearer root")
-                        .build();
-        HttpResponse<byte[]> response =
-                HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
-        assertThat(response.statusCode()).as(path).isEqualTo(200);
-        return response.body();
-    }
-
     @Test
     @Order(2)
     void aFurtherPurgeNamesAnUndeliveredEvent() {
@@ -440,6 +243,159 @@ class ErasureTest {
 
     @Test
     @Order(3)
+    void erasuresOnAllNodesWaitForTheTableAndShareTheirPurges() throws Exception {
+        List<String> keys = Stream.of("1", "2", "3", "4").map(n -> SECRET + n).toList();
+        submit(0, Customer.Action.NAME, "finished", "kept").orElseThrow();
+        submit(0, Customer.Action.DELETE, "finished", "").orElseThrow();
+        for (String key : keys) submit(1, Customer.Action.NAME, key, SECRET).orElseThrow();
+        submit(1, Customer.Action.REMIND, keys.get(0), "").orElseThrow();
+        assertThat(submit(2, Customer.Action.FAIL, keys.get(0), "").toString()).contains(SECRET);
+        await(() -> assertThat(reports.strings("SELECT key FROM customers")).containsAll(keys));
+        snapshotOnAllReplicas();
+        submit(0, Customer.Action.DELETE, keys.get(1), "").orElseThrow();
+        reports.execute("ANALYZE");
+        assertThat(tablesWithSecret()).contains("customers", "customers_history", "pg_stats");
+        long purges = purges();
+
+        List<Purge> erasures = new ArrayList<>();
+        CompletionStage<Outcome<List<String>>> last;
+        try (Connection blocker = reports.source().getConnection();
+                Statement statement = blocker.createStatement()) {
+            statement.execute("BEGIN; LOCK customers_history");
+            submit(2, Customer.Action.NAME, keys.get(2), SECRET + " again").orElseThrow();
+            assertThat(run("root", "erase", "customer", keys.get(2), "--wait", "1s"))
+                    .isIn(Exit.UNKNOWN, Exit.REJECTED);
+            for (int node = 0; node < HOSTS.size(); node++) {
+                erasures.add(
+                        shop(node)
+                                .startErasure(Map.of("customer", List.of(keys.get(node))), LIMIT));
+            }
+            last = shop(1).erase(Map.of("customer", List.of(keys.get(3), "nobody")), LIMIT);
+            await(
+                    () ->
+                            assertThat(erasures)
+                                    .allMatch(e -> e.progress().contains("table.customers")));
+        }
+
+        for (Purge each : erasures) assertThat(result(each.outcome()).remaining()).isEmpty();
+        assertThat(result(last))
+                .anyMatch(copy -> copy.contains("backups"))
+                .anyMatch(copy -> copy.contains("customers, customers_history"));
+        assertThat(purges() - purges).isBetween(1L, (long) erasures.size());
+        assertNothingHasTheSecret();
+        assertThat(reports.strings("SELECT command FROM customers_history WHERE key = 'finished'"))
+                .isNotEmpty();
+        assertThat(done(customers(0).state("cy", TIMEOUT))).isEqualTo("hello");
+    }
+
+    private static HostedPartitions<?, ?> shop(int node) {
+        return HOSTS.get(node).partitioned(SHOP);
+    }
+
+    private static <T> T result(CompletionStage<Outcome<T>> outcome) {
+        return outcome.toCompletableFuture().join().orElseThrow();
+    }
+
+    /** Each purge analyzes the journal once. */
+    private static long purges() throws SQLException {
+        return Long.parseLong(
+                sql(0, "SELECT pg_stat_get_analyze_count('event_journal'::regclass)").get(0));
+    }
+
+    private static List<String> tablesWithSecret() {
+        String query = "SELECT 1 FROM %s t WHERE t::text LIKE '%%%s%%'";
+        return Stream.of("customers", "customers_history", "ringfence_table_position", "pg_stats")
+                .filter(table -> !reports.strings(query.formatted(table, SECRET)).isEmpty())
+                .toList();
+    }
+
+    private static void assertNothingHasTheSecret() throws IOException {
+        for (String node : SHOP.voters()) assertThat(filesWithSecret(root.resolve(node))).isEmpty();
+        assertThat(tablesWithSecret()).isEmpty();
+        assertThat(routesWithSecret()).isEmpty();
+    }
+
+    @Test
+    @Order(4)
+    void anErasureIsIncompleteWhileAnOutboxOrAnAbandonedTableHasTheEntity() throws Exception {
+        submit(0, Customer.Action.BOUNCE, "dan", "hello").orElseThrow();
+        submit(0, Customer.Action.MAIL, SECRET, SECRET).orElseThrow();
+        submit(0, Customer.Action.BOUNCE, SECRET, SECRET).orElseThrow();
+        submit(0, Customer.Action.SEND, SECRET, "receiver").orElseThrow();
+        submit(0, Customer.Action.SEND, "dan", "cy").orElseThrow();
+        await(() -> assertThat(deadLetters()).isEqualTo(4));
+        await(
+                () ->
+                        assertThat(outboxes())
+                                .noneMatch(
+                                        o -> o.name().startsWith("to.") && o.oldest().isPresent()));
+        reports.execute(
+                """
+                CREATE TABLE former AS SELECT '%s' AS key;
+                INSERT INTO ringfence_table_position SELECT 'former/0', 'former', kind, position
+                FROM ringfence_table_position LIMIT 1
+                """
+                        .formatted(SECRET));
+
+        assertThat(run("root", "erase", "customer", SECRET))
+                .as(terminal::err)
+                .isEqualTo(Exit.INCOMPLETE);
+
+        String report = terminal.out();
+        assertThat(report)
+                .startsWith("The erasure is incomplete")
+                .contains("the outbox mails of", "the table former has rows")
+                .hasLineCount(5);
+        Matcher remedy = REMEDY.matcher(report);
+        for (int letters = 0; letters < 2; letters++) {
+            assertThat(remedy.find()).as(report).isTrue();
+            succeed(remedy.group(2).replace("ID", remedy.group(1)).split(" "));
+        }
+        String partition = "" + Partition.of("customer/" + SECRET, 2);
+        Matcher mail = Pattern.compile("undelivered events: ([0-9/]+)").matcher(report);
+        assertThat(mail.find()).isTrue();
+        succeed("outbox", "skip", "mails", "--up-to", mail.group(1), "--partition", partition);
+        reports.execute("DROP TABLE former");
+        // The history of the receiver has the metadata of the message.
+        Path file = Files.writeString(root.resolve("keys"), SECRET + "\r\nreceiver\n");
+
+        assertThat(succeed("erase", "customer", "--file", file.toString()))
+                .startsWith("Erased. Keys: 2. Deleted entities: 0.");
+
+        assertNothingHasTheSecret();
+        await(() -> assertThat(deadLetters()).as("of other entities").isEqualTo(2));
+    }
+
+    private static long deadLetters() {
+        return outboxes().stream().mapToLong(OutboxStatus::deadLetters).sum();
+    }
+
+    private static List<OutboxStatus> outboxes() {
+        List<PartitionStatus> partitions = shop(0).cluster().toCompletableFuture().join();
+        assertThat(partitions).allMatch(each -> each.leader().isPresent());
+        return partitions.stream().flatMap(each -> each.outboxes().stream()).toList();
+    }
+
+    @Test
+    @Order(5)
+    void anErasureRefusesWhatWouldEraseNothing() throws IOException {
+        String export = Files.writeString(root.resolve("export"), "{\"key\":\"bob\"}").toString();
+
+        assertThat(run("root", "erase", "customer")).isEqualTo(Exit.USAGE);
+        assertThat(run("root", "erase", "customer", "--file", export)).isEqualTo(Exit.USAGE);
+        assertThat(terminal.err()).contains("line 1", "--jsonl");
+        assertThat(run("root", "erase", "customers", "bob")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("[customer]");
+        assertThat(run("operator", "erase", "customer", "bob")).isEqualTo(Exit.REJECTED);
+        assertThat(
+                        shop(0).erase(Map.of("customer", List.of("")), LIMIT)
+                                .toCompletableFuture()
+                                .join())
+                .isInstanceOf(Outcome.Rejected.class);
+    }
+
+    @Test
+    @Order(6)
     void aPurgeNeedsAnAdminTokenAndAllNodes() {
         assertThat(run("operator", "purge")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("admin token");
@@ -454,10 +410,12 @@ class ErasureTest {
 
         assertThat(run("root", "purge")).isEqualTo(Exit.REJECTED);
         assertThat(terminal.err()).contains("no purge", "start or remove r3");
+        assertThat(run("root", "erase", "customer", "bob")).isEqualTo(Exit.REJECTED);
+        assertThat(terminal.err()).contains("no erasure", "start or remove r3");
     }
 
     @Test
-    @Order(4)
+    @Order(7)
     void aNodeWithADamagedSegmentAndALostDirectoryFetchesOnlyThose() throws Exception {
         int bobs = Partition.of("customer/bob", 2);
         Path damaged = segmentWith("bob", bobs);

@@ -277,11 +277,12 @@ public final class EntityMachine
 
     /**
      * Only events name their entity, so the name gets a slash and the entity's id. A repeated
-     * import stays out of the histories.
+     * import stays out of the histories, and a repeated erasure out of the log.
      */
     @Override
     public String nameWithoutEvents(String type, Object command) {
-        return command instanceof Repair.Import ? type : type + "/" + key(command);
+        boolean unnamed = command instanceof Repair.Import || command instanceof Repair.Erase;
+        return unnamed ? type : type + "/" + key(command);
     }
 
     @Override

@@ -21,6 +21,9 @@ record RepairedEntity<S>(Kind<S, ?, ?, ?> kind, EntityWrite entity, int revision
             require(c.digest());
             return store(Optional.of(kind.states().stored(entity.id(), c.state())));
         }
+        if (repair instanceof Repair.Erase) {
+            return stored().exists() ? delete() : Decision.reply(Repaired.UNCHANGED);
+        }
         require(((Repair.Delete) repair).digest());
         return delete();
     }

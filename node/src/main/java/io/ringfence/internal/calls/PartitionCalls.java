@@ -49,6 +49,9 @@ public final class PartitionCalls {
     /** Lets the other node report its own timeout, which says more than no response. */
     static final Duration GRACE = Duration.ofSeconds(1);
 
+    /** Follows the name of a node that does not know the operation. All releases use this text. */
+    static final String EARLIER_RELEASE = " runs an earlier release";
+
     private static final Map<Class<? extends Parameters<?>>, String> OPERATIONS =
             Map.of(
                     OperatorCall.class,
@@ -61,6 +64,12 @@ public final class PartitionCalls {
                     "check-purge",
                     PurgeScrub.class,
                     "scrub",
+                    ErasureCheck.class,
+                    "check-erasure",
+                    PurgeRounds.Request.class,
+                    "share-purge",
+                    JournalSamples.class,
+                    "resample",
                     LeaderTransfers.Request.class,
                     "transfer");
 
@@ -69,6 +78,7 @@ public final class PartitionCalls {
 
     private final NodePartitions<?, ?> partitions;
     private final PartitionHost<?, ?> host;
+    private final PurgeRounds rounds = new PurgeRounds(this);
     private final JsonExchange exchange;
 
     /** Also starts to serve the calls of other nodes. */
@@ -89,11 +99,6 @@ public final class PartitionCalls {
     }
 
     <A> CompletionStage<Answer<A>> call(
-            String node, NodeCall<A> call, Class<A> type, Duration within) {
-        return call(node, 0, call, type, within);
-    }
-
-    private <A> CompletionStage<Answer<A>> call(
             String node, int p, Parameters<A> call, Class<A> type, Duration within) {
         return send(node, request(p, call), within)
                 .toCompletableFuture()
@@ -126,13 +131,16 @@ public final class PartitionCalls {
 
     private CompletionStage<JsonNode> run(JsonNode request) {
         Parameters<?> parameters = callOf(request).orElse(null);
+        if (parameters instanceof PurgeRounds.Request round) {
+            return CompletableFuture.completedFuture(response(rounds.serve(round)));
+        }
         if (parameters instanceof NodeCall<?> call) {
             return CompletableFuture.supplyAsync(
                     () -> response(call.serve(partitions)),
                     host.system().dispatchers().lookup(DispatcherSelector.blocking()));
         }
         if (!(parameters instanceof Call<?> call)) {
-            return refused(host.here() + " runs an earlier release");
+            return refused(host.here() + EARLIER_RELEASE);
         }
         return partitions
                 .running(request.path("partition").asInt())

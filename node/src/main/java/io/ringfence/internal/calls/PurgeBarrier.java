@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
@@ -55,6 +56,10 @@ final class PurgeBarrier {
 
     EntryId end(int partition) {
         return ends.get(partition);
+    }
+
+    List<EntryId> ends() {
+        return ends;
     }
 
     /** Returns what the new statuses lack. */
@@ -152,6 +157,38 @@ final class PurgeBarrier {
         await(
                 (status, outbox) ->
                         isTable(outbox) ? Stream.of(lag(status, outbox)) : Stream.empty());
+    }
+
+    /**
+     * Fails unless each partition's leader follows those tables, and no replica has another. Only a
+     * leader notices that a table belongs to another group.
+     */
+    void requireTables(List<String> own) {
+        for (PartitionStatus status : statuses) {
+            List<String> led = tablesOf(status.outboxes());
+            Optional<String> unfollowed = own.stream().filter(t -> !led.contains(t)).findFirst();
+            if (unfollowed.isPresent()) {
+                throw lacks(status.leader().orElseThrow().replica(), unfollowed.get());
+            }
+            Optional<String> unknown =
+                    status.replicas().stream()
+                            .flatMap(replica -> replica.effects().stream())
+                            .flatMap(effects -> tablesOf(effects.outboxes()).stream())
+                            .filter(table -> !own.contains(table))
+                            .findFirst();
+            if (unknown.isPresent()) throw lacks(waits.partitions().host().here(), unknown.get());
+        }
+    }
+
+    private static List<String> tablesOf(List<OutboxStatus> outboxes) {
+        return outboxes.stream()
+                .filter(PurgeBarrier::isTable)
+                .map(table -> table.name().substring(GroupEffects.TABLE.length()))
+                .toList();
+    }
+
+    private static PurgeWaits.Failure lacks(String node, String table) {
+        return new PurgeWaits.Failure(node + " lacks the table " + table + ": add it on all nodes");
     }
 
     private static String lag(PartitionStatus status, OutboxStatus table) {

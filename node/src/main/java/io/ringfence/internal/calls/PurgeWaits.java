@@ -11,10 +11,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** How the thread of a {@link Purge} waits: until its deadline, and only while all nodes are up. */
 final class PurgeWaits {
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int NAMED_MAX = 3;
 
@@ -29,12 +32,15 @@ final class PurgeWaits {
 
     private final Supplier<Optional<PartitionCalls>> current;
     private final Deadline end;
+    private final BooleanSupplier cancelled;
     private volatile String awaited = "all replicas";
-    private volatile boolean cancelled;
+    private boolean changed;
 
-    PurgeWaits(Supplier<Optional<PartitionCalls>> current, Deadline end) {
+    PurgeWaits(
+            Supplier<Optional<PartitionCalls>> current, Deadline end, BooleanSupplier cancelled) {
         this.current = current;
         this.end = end;
+        this.cancelled = cancelled;
     }
 
     PartitionCalls calls() {
@@ -62,8 +68,34 @@ final class PurgeWaits {
     }
 
     /** Thread-safe. */
-    void cancel() {
-        cancelled = true;
+    String awaited() {
+        return awaited;
+    }
+
+    static String reason(Throwable failure) {
+        return failure instanceof Failure ? failure.getMessage() : failure.toString();
+    }
+
+    <A> PartitionCalls.Answer<A> ask(
+            String node, PartitionCalls.Parameters<A> call, Class<A> type, Duration within) {
+        return get(calls().call(node, 0, call, type, within));
+    }
+
+    /** What to wait for after a call without a result. An upgrade takes too long for that. */
+    static String report(PartitionCalls.Answer<?> failed) {
+        if (failed.whyNot().equals(failed.node() + PartitionCalls.EARLIER_RELEASE)) {
+            throw new Failure(failed.whyNot() + ": upgrade all nodes");
+        }
+        return "a report (" + failed.whyNot() + ")";
+    }
+
+    /** From here on a failure leaves the work incomplete, instead of undone. */
+    void changing() {
+        changed = true;
+    }
+
+    boolean hasChanged() {
+        return changed;
     }
 
     void show(String what) {
@@ -85,7 +117,7 @@ final class PurgeWaits {
     }
 
     <T> T get(CompletionStage<T> stage) {
-        if (cancelled) throw new Failure("it was cancelled");
+        if (cancelled.getAsBoolean()) throw new Failure("it was cancelled");
         try {
             if (end.isOver()) throw new TimeoutException();
             return stage.toCompletableFuture().get(end.left().toNanos(), TimeUnit.NANOSECONDS);

@@ -203,6 +203,11 @@ public final class GroupTypes {
         }
     }
 
+    /** Takes erased entities out of {@link #refusedEntities}. */
+    public synchronized void forget(Set<String> ids) {
+        refusedEntities.removeAll(ids);
+    }
+
     /** The ids of the last few entities that this replica has {@link #refused}. */
     public synchronized List<String> refusedEntities() {
         return List.copyOf(refusedEntities);

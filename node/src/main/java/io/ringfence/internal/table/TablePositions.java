@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The stored positions of one table, which has a row here for each partition. */
 public final class TablePositions {
-    private static final String TABLE = "ringfence_table_position";
+    static final String TABLE = "ringfence_table_position";
     private static final String COLUMNS =
             "name text PRIMARY KEY, table_name text NOT NULL, kind text NOT NULL, position jsonb"
                     + " NOT NULL";
@@ -97,6 +97,10 @@ public final class TablePositions {
         return new RowLock(transactions, row, row + owner, epoch, attempt)
                 .acquire(sql, locking -> read(locking, "name = ? FOR UPDATE", row)).stream()
                         .findAny();
+    }
+
+    Optional<TablePosition> current(Connection sql) throws SQLException {
+        return read(sql, "name = ?", row).stream().findAny();
     }
 
     /**

@@ -12,10 +12,15 @@ import java.util.List;
 public final class ServerScrub {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    /** The planner's statistics contain samples of the payloads. */
-    private static final String RESAMPLE =
-            "ANALYZE event_journal (event_payload), snapshot (snapshot_payload),"
-                    + " ringfence_chunk (payload)";
+    /** A session that waited within a statement would count as an older transaction. */
+    private static final String TAKE_TURN =
+            "SELECT pg_try_advisory_lock(hashtext('ringfence'), hashtext('scrub'))";
+
+    private static final String DROP_SAMPLES =
+            "DELETE FROM pg_statistic USING pg_attribute WHERE (starelid, staattnum) = (attrelid,"
+                    + " attnum) AND attrelid = '%s'::regclass AND attname = '%s'";
+
+    private static final String PAUSE = "SELECT pg_sleep(0.05)";
 
     private static final List<String> TABLES =
             List.of("event_journal", "snapshot", "ringfence_chunk", "pg_statistic");
@@ -56,11 +61,23 @@ public final class ServerScrub {
 
     private void run() throws SQLException {
         // Two scrubs would time out on each other's locks.
-        statement.execute("SELECT pg_advisory_lock(hashtext('ringfence'), hashtext('scrub'))");
-        statement.execute(RESAMPLE);
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (!text(TAKE_TURN).equals("t")) {
+            if (System.nanoTime() - endNanos > 0) {
+                throw new SQLException("another purge is still rewriting it");
+            }
+            statement.execute(PAUSE);
+        }
+        for (PlannerStatistics.Payloads each : PlannerStatistics.JOURNAL) dropSamples(each);
         awaitOlderTransactions();
         for (String table : TABLES) rewrite(table);
         overwriteWal();
+    }
+
+    /** The analysis waits for one that is running, but keeps the samples of an empty table. */
+    private void dropSamples(PlannerStatistics.Payloads of) throws SQLException {
+        statement.execute("ANALYZE " + of.table() + " (" + of.column() + ")");
+        statement.execute(DROP_SAMPLES.formatted(of.table(), of.column()));
     }
 
     /** A rewrite copies the deleted rows that any transaction can still see. */
@@ -70,7 +87,7 @@ public final class ServerScrub {
             if (polls == POLLS_MAX) {
                 throw new SQLException("a transaction has been open for 30 s: end it");
             }
-            statement.execute("SELECT pg_sleep(0.05)");
+            statement.execute(PAUSE);
         }
     }
 

@@ -16,5 +16,10 @@ public final class Exit {
     /** Possibly done: the response was lost. */
     public static final int UNKNOWN = 3;
 
+    /**
+     * An erasure is partly done: the output names what remains, and what to do before a repetition.
+     */
+    public static final int INCOMPLETE = 4;
+
     private Exit() {}
 }

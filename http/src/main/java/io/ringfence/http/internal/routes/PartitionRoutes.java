@@ -46,7 +46,7 @@ public record PartitionRoutes(HttpSettings settings, String group, HostedPartiti
                 .on("POST", "/v1/partitions/unfreeze", Access.OPERATE, r -> freeze(r, false))
                 .on("GET", "/v1/backup", Access.OPERATE, this::refuseBackup);
         new OutboxRoutes(new PartitionOutboxes(settings, each())).addTo(routes);
-        new PurgeRoute(hosted).addTo(routes);
+        new PurgeRoute(settings, hosted).addTo(routes);
         extend(routes, "/v1/snapshot", settings, (p, within) -> current().mark(p, within));
         extend(routes, "/v1/leader/new-epoch", settings.forOperators(), call(Action.NEW_EPOCH));
         extend(routes, "/v1/leader/promote", settings.forOperators(), call(Action.NEW_EPOCH));
