@@ -62,6 +62,15 @@ public final class ReleaseCode {
         return digest(List.of(type.getName(), all));
     }
 
+    /**
+     * @param startMillis a file that has changed since then may not be what the process runs
+     */
+    static String of(List<Path> locations, long startMillis) throws IOException {
+        ReleaseCode code = new ReleaseCode(startMillis);
+        for (Path each : locations) code.add(each);
+        return digest(code.digests);
+    }
+
     private static String read(Class<?> type, long startMillis) {
         try {
             return of(locations(type), startMillis);
@@ -73,15 +82,6 @@ public final class ReleaseCode {
                     e.toString());
             return THIS_PROCESS;
         }
-    }
-
-    /**
-     * @param startMillis a file that has changed since then may not be what the process runs
-     */
-    static String of(List<Path> locations, long startMillis) throws IOException {
-        ReleaseCode code = new ReleaseCode(startMillis);
-        for (Path each : locations) code.add(each);
-        return digest(code.digests);
     }
 
     private static List<Path> locations(Class<?> type) throws IOException {
