@@ -61,12 +61,14 @@ record UnknownTimer(MachineRun<EntityMap, ?, EntityEvent, ?> partition) {
         }
         if (!effects.sent().isEmpty()) return Optional.of("sends a message");
         if (!effects.outboxes().isEmpty()) return Optional.of("publishes an event");
-        if (effects.cancelled().stream().anyMatch(timers::containsKey))
+        if (effects.cancelled().stream().anyMatch(timers::containsKey)) {
             return Optional.of("cancels a timer");
+        }
         for (ScheduledTimer each : effects.scheduled()) {
             boolean same = Instant.ofEpochMilli(each.atMillis()).equals(timers.get(each.key()));
-            if (!same && !EntityIds.nameOf(each.key()).equals(NAME))
+            if (!same && !EntityIds.nameOf(each.key()).equals(NAME)) {
                 return Optional.of("schedules another timer");
+            }
         }
         return Optional.empty();
     }

@@ -142,8 +142,9 @@ class PartitionedCheckTest {
                 new Relay() {
                     @Override
                     Decision<String, String> arrived(String state, Hop hop) {
-                        if (corrected.get() || !hop.text().equals("1"))
+                        if (corrected.get() || !hop.text().equals("1")) {
                             return super.arrived(state, hop);
+                        }
                         throw new IllegalStateException("a fault");
                     }
                 };

@@ -44,8 +44,9 @@ public sealed interface Repair {
      * reject the other codes, instead of dropping a revision, a digest or timers.
      */
     default byte[] bytes() {
-        if (this instanceof Replace c)
+        if (this instanceof Replace c) {
             return join("r", c.digest(), Optional.of(c.state()), List.of());
+        }
         if (this instanceof Delete c) return join("D", c.digest(), Optional.empty(), List.of());
         if (this instanceof Erase) return join("e", "", Optional.empty(), List.of());
         Import c = (Import) this;

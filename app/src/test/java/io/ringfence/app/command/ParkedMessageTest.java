@@ -55,8 +55,9 @@ class ParkedMessageTest {
 
         @Override
         public Decision<String, Boolean> decide(String text, Context context, Write c) {
-            if (!c.page().equals(c.to()))
+            if (!c.page().equals(c.to())) {
                 return send(new Write(c.to(), c.to(), c.word())).reply(true);
+            }
             if (faulty && c.word().equals("old")) throw new IllegalStateException("a fault");
             return Decision.persist(c.word(), true);
         }

@@ -50,8 +50,9 @@ public record EntityRange(List<Item> items, boolean more) {
             if (!next.getKey().startsWith(start)) break;
             StoredEntity stored = StoredEntity.of(next.getValue());
             if (stored.state().length == 0 && !exports) continue;
-            if (items.size() >= scan.limit() || bytes >= bytesMax)
+            if (items.size() >= scan.limit() || bytes >= bytesMax) {
                 return new EntityRange(items, true);
+            }
             items.add(new Item(EntityIds.key(next.getKey()), stored));
             bytes += next.getKey().length() + next.getValue().length;
         }

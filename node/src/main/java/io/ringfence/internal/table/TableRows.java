@@ -175,8 +175,9 @@ final class TableRows<S> {
                 .forEach(
                         (key, before) -> {
                             changes.put(key, deletion(0));
-                            if (marks)
+                            if (marks) {
                                 decisions.add(history.gap(batch.to(), key, before, State.NONE));
+                            }
                         });
         if (!batch.filled().isEmpty()) {
             Map<String, Change<S>> page = new LinkedHashMap<>();

@@ -357,8 +357,9 @@ class CanaryWritesTest {
             for (int step = 0; step < 15 && !open.isEmpty(); step++) {
                 int at = random.nextInt(open.size());
                 Line one = open.get(at);
-                if (random.nextBoolean())
+                if (random.nextBoolean()) {
                     open.set(at, new Line(one.sku(), one.pieces() + 1, one.note()));
+                }
                 switch (random.nextInt(5)) {
                     case 0 -> open.add(random.nextInt(open.size() + 1), line("new" + step, 1));
                     case 1 -> open.remove(random.nextInt(open.size()));

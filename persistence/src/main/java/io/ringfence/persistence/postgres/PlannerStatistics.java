@@ -35,7 +35,8 @@ public final class PlannerStatistics {
      */
     private static final String SKIPPED =
             """
-            SELECT relname, pg_has_role(relowner, 'USAGE'), relkind = 'r' AND reltuples <= 0, format(
+            SELECT relname, pg_has_role(relowner, 'USAGE'), relkind = 'r' AND reltuples <= 0,
+              format(
                 'ALTER %1$I TYPE %2$s %3$s, ALTER %1$I SET STORAGE %4$s', a.attname,
                 format_type(atttypid, atttypmod),
                 (SELECT format('COLLATE %s.%I', collnamespace::regnamespace, collname)

@@ -52,11 +52,12 @@ final class ExactScalars {
     static Object read(Class<?> declared, JsonToken token, String text) {
         Class<?> type = boxed(declared);
         boolean quoted = token == JsonToken.VALUE_STRING;
-        if (type == String.class)
-            return quoted || token == JsonToken.VALUE_NUMBER_INT ? text : null;
-        if (type == Character.class) return quoted && text.length() == 1 ? text.charAt(0) : null;
+        if (type == String.class) {
+            return (quoted || token == JsonToken.VALUE_NUMBER_INT) ? text : null;
+        }
+        if (type == Character.class) return (quoted && text.length() == 1) ? text.charAt(0) : null;
         if (type == Boolean.class) {
-            return text.equals("true") || text.equals("false") ? Boolean.valueOf(text) : null;
+            return (text.equals("true") || text.equals("false")) ? Boolean.valueOf(text) : null;
         }
         if (type == Double.class || type == Float.class) return floating(type, text);
         if (!NUMBER.matcher(text).matches()) return null;
