@@ -116,10 +116,7 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
         if (bytes.length > 0 && bytes[0] == STATE.length) {
             List<byte[]> parts = Frames.split(bytes, 2);
             if (Arrays.equals(parts.get(0), PAGE)) return page(parts);
-            if (Arrays.equals(parts.get(0), REPAIRED)) {
-                byte[] code = parts.get(1);
-                return EntityReply.Repaired.values()[code.length == 0 ? 0 : code[0]];
-            }
+            if (Arrays.equals(parts.get(0), REPAIRED)) return repaired(parts.get(1));
             var state =
                     new EntityReply.State(
                             Frames.text(parts.get(1)),
@@ -137,6 +134,11 @@ final class EntityCodec implements MachineOfKinds.Commands<Object, EntityReply> 
         return repaired == EntityReply.Repaired.UNCHANGED
                 ? Frames.NONE
                 : new byte[] {(byte) repaired.ordinal()};
+    }
+
+    @SuppressWarnings("EnumOrdinal") // the enum says that its order is encoded
+    private static EntityReply.Repaired repaired(byte[] code) {
+        return EntityReply.Repaired.values()[code.length == 0 ? 0 : code[0]];
     }
 
     private static byte[] encodePage(EntityReply.Page page) {

@@ -43,7 +43,7 @@ class ExactValuesTest {
 
         @JsonValue
         int value() {
-            return 10 * (ordinal() + 1);
+            return this == TEN ? 10 : 20;
         }
     }
 

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 /** The fields that are added to a class whose constructor rejects the samples. */
 class ValidatingClassesTest {
     private static final byte[] STORED = "{\"iban\":\"DE89\",\"owner\":\"ann\"}".getBytes(UTF_8);
+
+    @SuppressWarnings("TimeInStaticInitializer") // the mistake that a test looks for
     private static final Instant STARTED = Instant.now();
+
     private static final AtomicLong NUMBERS = new AtomicLong();
 
     private static void check(String iban) {

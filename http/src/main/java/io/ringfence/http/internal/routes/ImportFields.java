@@ -72,7 +72,7 @@ final class ImportFields {
             throw malformed("it has no state");
         }
         String id = EntityIds.of(options.kind().name(), key);
-        timers.ifPresent(all -> all.keySet().forEach(name -> checkName(id, name)));
+        timers.ifPresent(all -> all.forEach((name, time) -> checkName(id, name)));
         Optional<GivenState> given = state.map(json -> new GivenState(json, revision, !asStored));
         given.ifPresent(one -> options.kind().states().check(id, one));
         boolean guarded = options.replaces() && !options.forces();
