@@ -499,6 +499,12 @@ final class Ledger {
         return readsDone;
     }
 
+    /** Whether a version is active, without which an event-sourced group does not serve. */
+    boolean hasVersion() {
+        return !committed.isEmpty()
+                && Log.after(model.position(Index.of(committed.size()))).version() > 0;
+    }
+
     int committedEntries() {
         return committed.size();
     }

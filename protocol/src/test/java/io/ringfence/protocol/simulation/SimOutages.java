@@ -87,7 +87,7 @@ final class SimOutages {
 
     /** A group that has never served may still need all of its members to start. */
     private static boolean hasMajority(Simulation group, List<SimNode> outside) {
-        return group.world().ledger().committedEntries() > 0
+        return group.world().ledger().hasVersion()
                 && group.disks().mayLoseAll(outside.stream().map(group::beside).toList());
     }
 
