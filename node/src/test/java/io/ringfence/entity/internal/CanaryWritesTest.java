@@ -23,8 +23,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What the previous release reads after a release with a migration has written beside it. */
@@ -391,6 +394,34 @@ class CanaryWritesTest {
         twins.assertWaits(Cart.of(line("tea", 1)));
         assertThat(twins.write(Cart.of(line("tea", 2), line("tea", 1))))
                 .isEqualTo(Cart.of(noted("tea", 2), line("tea", 1)));
+    }
+
+    private static Cart large(IntFunction<Line> line) {
+        return Cart.of(IntStream.range(0, 1000).mapToObj(line).toArray(Line[]::new));
+    }
+
+    @Test
+    void aLargeListIsReplacedUnlessANewElementResemblesARemovedOne() {
+        var entity = cart(large(i -> noted("old" + i, 1)));
+        Cart others = large(i -> line("new" + i, 2));
+
+        entity.assertWaits(large(i -> line("new" + i, i == 700 ? 1 : 2)));
+        assertThat(entity.write(others)).isEqualTo(others);
+    }
+
+    @Test
+    void aWriteThatWaitsDoesNotConvertTheStateForEachElement() {
+        AtomicInteger conversions = new AtomicInteger();
+        UnaryOperator<Cart> counting =
+                old -> {
+                    conversions.incrementAndGet();
+                    return old.converted();
+                };
+
+        // The conversion would drop the line of 0 pieces.
+        cart(large(i -> noted("tea" + i, 1)), counting)
+                .assertWaits(large(i -> line("tea" + i, i == 0 ? 0 : 2)));
+        assertThat(conversions).hasValueLessThan(12);
     }
 
     @Test

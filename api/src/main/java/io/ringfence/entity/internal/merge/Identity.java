@@ -3,7 +3,7 @@ package io.ringfence.entity.internal.merge;
 import io.ringfence.api.internal.codec.JsonTree;
 import io.ringfence.api.internal.values.Fields;
 import java.lang.reflect.Field;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -15,22 +15,36 @@ import java.util.UUID;
  * @param named whether the first of the values is a text or an id, and so means the same anywhere
  */
 record Identity(Class<?> type, List<Object> values, boolean named) {
+    private record Naming(List<Field> fields, boolean named) {}
+
+    private static final ClassValue<Naming> NAMINGS =
+            new ClassValue<>() {
+                @Override
+                protected Naming computeValue(Class<?> type) {
+                    return naming(type);
+                }
+            };
+
     static Identity of(JsonTree element) {
         Object source = element.source();
         if (element.form() != JsonTree.Form.RECORD || source == null) {
             return new Identity(null, List.of(), false);
         }
-        Fields fields = Fields.of(source.getClass());
+        Naming naming = NAMINGS.get(source.getClass());
+        List<Object> values = new ArrayList<>(2);
+        for (Field each : naming.fields()) values.add(Fields.get(each, source));
+        return new Identity(source.getClass(), values, naming.named());
+    }
+
+    private static Naming naming(Class<?> type) {
+        Fields fields = Fields.of(type);
         List<Field> all = fields.accessible() ? fields.stored() : List.of();
-        if (all.isEmpty()) return new Identity(source.getClass(), List.of(), false);
+        if (all.isEmpty()) return new Naming(List.of(), false);
         Field id = all.stream().filter(each -> each.getName().equals("id")).findAny().orElse(null);
         Field first = id == null ? all.get(0) : id;
         Field name =
                 id == null ? all.stream().filter(Identity::isName).findFirst().orElse(first) : id;
-        return new Identity(
-                source.getClass(),
-                Arrays.asList(Fields.get(first, source), Fields.get(name, source)),
-                isName(first));
+        return new Naming(List.of(first, name), isName(first));
     }
 
     /** The same for all subtypes; null unless it is named. */

@@ -62,8 +62,11 @@ final class Moves {
         return movedAway.contains(part.converted());
     }
 
-    /** Pairs the objects that have left with those that have arrived, and forgets the others. */
-    void resolve() {
+    /**
+     * Pairs the objects that have left with those that have arrived. If there is a pair, it forgets
+     * the others and returns true, and the merge has to be repeated.
+     */
+    boolean resolve() {
         Pairs pairs = new Pairs(left.stream().map(Origin::converted).toList(), arrived);
         pairs.by(
                 part -> Identity.of(part).named() ? List.of(Identity.of(part), part.text()) : null,
@@ -77,9 +80,11 @@ final class Moves {
             origins.put(to, left.get(i));
             movedAway.add(from);
         }
+        if (origins.isEmpty()) return false;
         left.clear();
         arrived.clear();
         doubtful.clear();
+        return true;
     }
 
     /** Within one collection, the keys or {@link Pairs} have told them apart. */

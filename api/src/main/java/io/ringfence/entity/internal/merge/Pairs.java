@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Says which part of one tree has become which part of another. */
 final class Pairs {
@@ -26,6 +25,7 @@ final class Pairs {
     private final List<JsonTree> after;
     private final int[] successors;
     private final int[] predecessors;
+    private int paired;
 
     Pairs(List<JsonTree> before, List<JsonTree> after) {
         this.before = before;
@@ -39,8 +39,9 @@ final class Pairs {
     /** A conversion may sort, filter and normalize the elements and the keys. */
     static Pairs ofConversion(JsonTree stored, JsonTree converted) {
         Pairs pairs = new Pairs(stored.parts(), converted.parts());
-        if (stored.form() != Form.LIST) pairs.by(JsonTree::label, Integer::equals);
-        if (stored.form() == Form.RECORD) return pairs;
+        if (stored.form() != Form.LIST) pairs.byLabel();
+        else if (onlyLacksFields(converted, stored)) pairs.inPlace((one, other) -> true);
+        if (stored.form() == Form.RECORD || pairs.isComplete()) return pairs;
         if (stored.form() == Form.MAP) pairs.by(part -> plain(part.label()), Integer::equals);
         Set<String> intact = pairs.intactFields();
         pairs.by(part -> List.of(fields(part, intact), plainName(part)), Integer::equals);
@@ -52,12 +53,13 @@ final class Pairs {
     static Pairs ofWrite(JsonTree old, JsonTree written) {
         Pairs pairs = new Pairs(old.parts(), written.parts());
         if (old.form() != Form.LIST) {
-            pairs.by(JsonTree::label, Integer::equals);
+            pairs.byLabel();
             return pairs;
         }
         pairs.inPlace(JsonTree::isLike);
         pairs.atBothEnds();
         pairs.by(JsonTree::text, (had, has) -> had <= has);
+        if (pairs.isComplete()) return pairs;
         Set<Identity> repeated = repeated(pairs.before);
         repeated.addAll(repeated(pairs.after));
         pairs.by(
@@ -70,6 +72,28 @@ final class Pairs {
         return pairs;
     }
 
+    /** Whether the conversion has done nothing but drop fields, which is the usual case. */
+    private static boolean onlyLacksFields(JsonTree converted, JsonTree stored) {
+        if (converted.isLike(stored)) return true;
+        if (stored.form() == Form.PLAIN || !converted.open().equals(stored.open())) return false;
+        int spare = stored.parts().size() - converted.parts().size();
+        if (spare < 0 || (spare > 0 && stored.form() != Form.RECORD)) return false;
+        int found = 0;
+        for (JsonTree old : stored.parts()) {
+            if (found == converted.parts().size()) break;
+            JsonTree part = converted.parts().get(found);
+            if (!part.label().equals(old.label())) continue;
+            if (!onlyLacksFields(part, old)) return false;
+            found++;
+        }
+        return found == converted.parts().size();
+    }
+
+    /** Whether one side has no unpaired part. */
+    private boolean isComplete() {
+        return paired == Math.min(before.size(), after.size());
+    }
+
     int successor(int index) {
         return successors[index];
     }
@@ -80,19 +104,22 @@ final class Pairs {
 
     /** Whether the paired parts have the same order on both sides. */
     boolean isOrdered() {
-        int[] paired = IntStream.of(predecessors).filter(each -> each != NONE).toArray();
-        return IntStream.range(1, paired.length).allMatch(i -> paired[i - 1] < paired[i]);
+        int last = NONE;
+        for (int each : predecessors) {
+            if (each != NONE && each < last) return false;
+            last = Math.max(last, each);
+        }
+        return true;
     }
 
-    /** The new parts that have as many paired parts before them as that removed one. */
-    List<JsonTree> inPlaceOf(int removed) {
-        long paired = Arrays.stream(successors, 0, removed).filter(each -> each != NONE).count();
-        List<JsonTree> added = new ArrayList<>();
-        for (int i = 0; i < after.size() && paired >= 0; i++) {
-            if (predecessors[i] != NONE) paired--;
-            else if (paired == 0) added.add(after.get(i));
+    /** The parts of an object or a map have different labels. */
+    private void byLabel() {
+        Map<String, Integer> later = new HashMap<>();
+        for (int i = 0; i < after.size(); i++) later.put(after.get(i).label(), i);
+        for (int i = 0; i < before.size(); i++) {
+            Integer same = later.remove(before.get(i).label());
+            if (same != null) pair(i, same);
         }
-        return added;
     }
 
     /**
@@ -102,6 +129,7 @@ final class Pairs {
      * @param counts tests how many parts have a key before and after
      */
     void by(Function<JsonTree, ?> key, BiPredicate<Integer, Integer> counts) {
+        if (isComplete()) return;
         Map<Object, List<Integer>> later = unpaired(after, predecessors, key);
         unpaired(before, successors, key)
                 .forEach(
@@ -148,6 +176,7 @@ final class Pairs {
     private void pair(int from, int to) {
         successors[from] = to;
         predecessors[to] = from;
+        paired++;
     }
 
     private static Set<Identity> repeated(List<JsonTree> parts) {

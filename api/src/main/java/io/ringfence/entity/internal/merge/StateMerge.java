@@ -2,12 +2,15 @@ package io.ringfence.entity.internal.merge;
 
 import io.ringfence.api.internal.codec.JsonTree;
 import io.ringfence.api.internal.codec.JsonType;
+import io.ringfence.api.internal.values.Difference;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -47,14 +50,23 @@ public record StateMerge(
      * replaces them all, although the conversion back changes only one of them.
      */
     private String merged(Origin old, JsonTree written, Object state) {
-        JsonTree wanted = JsonTree.of(last, state);
         Set<JsonTree> superseded = Collections.newSetFromMap(new IdentityHashMap<>());
         TreeMerge first = new TreeMerge(superseded);
         String best = first.of(old, written);
+        if (trial(best, read -> Difference.between(state, read).isEmpty()).orElse(false)) {
+            return best;
+        }
+        JsonTree wanted = JsonTree.of(last, state);
         int errors = errors(best, wanted);
+        // The elements of a list drop the same field, so one of them is tried for all.
+        Set<String> dropped = new HashSet<>();
         for (Origin field : first.kept().subList(0, Math.min(TRIALS_MAX, first.kept().size()))) {
             if (errors == 0) break;
-            if (isDropped(field, old.stored())) continue;
+            String label = field.stored().label();
+            if (dropped.contains(label) || isDropped(field, old.stored())) {
+                dropped.add(label);
+                continue;
+            }
             superseded.add(field.stored());
             String trial = new TreeMerge(superseded).of(old, written);
             int left = errors(trial, wanted);
@@ -107,8 +119,12 @@ public record StateMerge(
     }
 
     private Optional<JsonTree> forward(String json) {
+        return trial(json, read -> JsonTree.of(last, read));
+    }
+
+    private <T> Optional<T> trial(String json, Function<Object, T> result) {
         try {
-            return Optional.of(JsonTree.of(last, forward.apply(JsonTree.value(former, json))));
+            return Optional.of(result.apply(forward.apply(JsonTree.value(former, json))));
         } catch (RuntimeException e) {
             // The class or the conversion rejects these values, which is the result of the trial.
             return Optional.empty();

@@ -1,14 +1,16 @@
 package io.ringfence.entity.internal.merge;
 
 import static io.ringfence.entity.internal.merge.Pairs.NONE;
-import static java.util.stream.Collectors.toSet;
 
 import io.ringfence.api.internal.codec.JsonTree;
 import io.ringfence.api.internal.codec.JsonTree.Form;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,8 +23,8 @@ final class TreeMerge {
      */
     private record Part(int position, String text) {}
 
-    /** Each removed element is compared with the new ones in its place. */
-    private static final int COMPARED_MAX = 100;
+    /** The new elements with one frame, after so many elements that the write has kept. */
+    private record Place(int kept, String frame) {}
 
     private final Set<JsonTree> superseded;
     private final Moves moves = new Moves();
@@ -38,12 +40,12 @@ final class TreeMerge {
 
     /** Throws {@link IllegalArgumentException} if a kept value could reach another element. */
     String of(Origin root, JsonTree written) {
-        // The first pass only finds the moves.
-        inPlace(root, written, Form.RECORD);
-        moves.resolve();
-        kept.clear();
-        ambiguous = false;
         String merged = inPlace(root, written, Form.RECORD);
+        if (moves.resolve()) {
+            kept.clear();
+            ambiguous = false;
+            merged = inPlace(root, written, Form.RECORD);
+        }
         if (!ambiguous && !moves.isAmbiguous()) return merged;
         throw new IllegalArgumentException(
                 "the migration drops or changes a part of an element, and the write does not show"
@@ -100,13 +102,6 @@ final class TreeMerge {
         return one.open().equals(other.open());
     }
 
-    /** Whether one element may be the other, after a change of its identity. */
-    private static boolean resembles(JsonTree one, JsonTree other) {
-        if (one.form() == Form.PLAIN || !sameFrame(one, other)) return false;
-        List<String> fields = filled(one);
-        return fields.size() < 2 || filled(other).stream().anyMatch(fields::contains);
-    }
-
     private static List<String> filled(JsonTree element) {
         return element.parts().stream()
                 .filter(field -> !field.isBlank())
@@ -158,13 +153,19 @@ final class TreeMerge {
         }
 
         void removeOthers() {
-            for (int i = 0; i < converted.parts().size(); i++) {
+            Map<Place, Set<String>> added = addedFields();
+            for (int i = 0, place = 0; i < converted.parts().size(); i++) {
+                if (write.successor(i) != NONE) place++;
                 Origin old = write.successor(i) == NONE ? origin(i) : null;
                 if (old == null) continue;
                 if (converted.form() != Form.RECORD) moves.belongs(old.converted(), converted);
                 moves.leave(old);
-                if (converted.form() != Form.LIST) continue;
-                ambiguous = ambiguous || hasTwin(i, i - 1) || hasTwin(i, i + 1) || isReplaced(i);
+                if (converted.form() != Form.LIST || ambiguous) continue;
+                ambiguous =
+                        hasTwin(i, i - 1)
+                                || hasTwin(i, i + 1)
+                                || isReplaced(
+                                        old, added.get(new Place(place, old.converted().open())));
             }
         }
 
@@ -178,16 +179,31 @@ final class TreeMerge {
                     && !twin.stored().isLike(origin(removed).stored());
         }
 
-        /** Whether the write may have changed the element instead. */
-        private boolean isReplaced(int removed) {
-            Origin old = origin(removed);
-            if (!old.isLossy() || moves.isMovedAway(old)) return false;
-            List<JsonTree> added =
-                    write.inPlaceOf(removed).stream()
-                            .filter(part -> moves.originOf(part) == null)
-                            .toList();
-            return added.size() > COMPARED_MAX
-                    || added.stream().anyMatch(part -> resembles(old.converted(), part));
+        /** The filled fields of the elements that the write has added to a list. */
+        private Map<Place, Set<String>> addedFields() {
+            Map<Place, Set<String>> added = new HashMap<>();
+            for (int i = 0, place = 0;
+                    written.form() == Form.LIST && i < written.parts().size();
+                    i++) {
+                JsonTree part = written.parts().get(i);
+                if (write.predecessor(i) != NONE) place++;
+                else if (part.form() != Form.PLAIN && moves.originOf(part) == null) {
+                    added.computeIfAbsent(new Place(place, part.open()), any -> new HashSet<>())
+                            .addAll(filled(part));
+                }
+            }
+            return added;
+        }
+
+        /**
+         * Whether the write may have changed the element's identity instead.
+         *
+         * @param added the fields of the new elements in its place; null if there are none
+         */
+        private boolean isReplaced(Origin old, Set<String> added) {
+            if (added == null || !old.isLossy() || moves.isMovedAway(old)) return false;
+            List<String> fields = filled(old.converted());
+            return fields.size() < 2 || fields.stream().anyMatch(added::contains);
         }
 
         /** Adds the parts that the conversion drops, and keeps the order unless the write moves. */
@@ -210,7 +226,8 @@ final class TreeMerge {
 
         /** A write may set a field or key that the conversion has dropped. */
         private void addDropped(List<Part> result) {
-            Set<String> set = written.parts().stream().map(JsonTree::label).collect(toSet());
+            Set<String> set = new HashSet<>();
+            written.parts().forEach(part -> set.add(part.label()));
             for (int i = 0; i < stored.parts().size(); i++) {
                 JsonTree part = stored.parts().get(i);
                 boolean isSet = stored.form() != Form.LIST && set.contains(part.label());
