@@ -202,7 +202,7 @@ final class AbsentValues {
                 .map(one -> type.isMapLikeType() ? "{\"1\":" + one + "}" : "[" + one + "]");
     }
 
-    private List<BeanPropertyWriter> fields(JavaType type) {
+    List<BeanPropertyWriter> fields(JavaType type) {
         List<BeanPropertyWriter> fields = new ArrayList<>();
         Object writer =
                 attempt(() -> mapper.getSerializerProviderInstance().findValueSerializer(type))

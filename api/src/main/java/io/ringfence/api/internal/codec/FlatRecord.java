@@ -188,7 +188,7 @@ final class FlatRecord {
     }
 
     /** For JSON that {@link #starts} like this record. */
-    Object read(byte[] json) {
+    Object read(byte[] json, boolean checking) {
         Object[] values = blanks.clone();
         int at = head.length;
         for (Component each : components) {
@@ -202,10 +202,20 @@ final class FlatRecord {
         }
         if (at + tail.length != json.length || !has(json, at, tail)) return null;
         try {
-            return constructor.newInstance(values);
-        } catch (ReflectiveOperationException e) {
+            Object record = constructor.newInstance(values);
+            return checking && hasSubstitute(record, values) ? null : record;
+        } catch (Exception e) {
             return null;
         }
+    }
+
+    private boolean hasSubstitute(Object record, Object[] given) throws Exception {
+        for (Component each : components) {
+            Object blank = blanks[each.position()];
+            if (Objects.equals(given[each.position()], blank)
+                    && !Objects.equals(each.getter().get(record), blank)) return true;
+        }
+        return false;
     }
 
     /** Returns the position after the value, or -1. */

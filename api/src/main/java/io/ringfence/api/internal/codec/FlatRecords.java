@@ -88,11 +88,11 @@ final class FlatRecords {
         return flat == null ? null : flat.write(value);
     }
 
-    /** Null if Jackson has to read the text. */
-    Object read(byte[] json) {
+    /** Null if Jackson has to read the text, or is to check a constructor's {@link Substitutes}. */
+    Object read(byte[] json, boolean checking) {
         if (scalar != null) return FlatRecord.readScalar(json, scalar);
         for (FlatRecord each : all) {
-            if (each.starts(json)) return each.read(json);
+            if (each.starts(json)) return each.read(json, checking);
         }
         return null;
     }

@@ -31,7 +31,11 @@ public final class JsonMappers {
         EXACT
     }
 
-    private record Key(Purpose purpose, JsonForm form, MissingFields missing) {}
+    private record Key(Purpose purpose, JsonForm form, MissingFields missing, boolean checking) {
+        Key(Purpose purpose, JsonForm form, MissingFields missing) {
+            this(purpose, form, missing, false);
+        }
+    }
 
     private final List<Module> modules;
     private final Map<Key, JsonMapper> built = new ConcurrentHashMap<>();
@@ -54,6 +58,12 @@ public final class JsonMappers {
 
     JsonMapper current(JsonForm form, MissingFields missing) {
         return built.computeIfAbsent(new Key(Purpose.CURRENT, form, missing), this::build);
+    }
+
+    /** Reads stored data, and checks its {@link Substitutes}. */
+    JsonMapper checking(boolean first, JsonForm form, MissingFields missing) {
+        Purpose purpose = first ? Purpose.READING_FIRST : Purpose.CURRENT;
+        return built.computeIfAbsent(new Key(purpose, form, missing, true), this::build);
     }
 
     /** Reads an operator's JSON. */
@@ -98,6 +108,9 @@ public final class JsonMappers {
                     new SimpleModule("ringfence-exact-values")
                             .setDeserializerModifier(
                                     new ExactValues(() -> current(key.form(), key.missing()))));
+        }
+        if (key.checking()) {
+            mapper.registerModule(Substitutes.module(this, key.form()));
         }
         return new JsonMapper.Builder(mapper)
                 .annotationIntrospector(new CurrentAnnotations())

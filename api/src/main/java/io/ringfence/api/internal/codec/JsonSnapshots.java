@@ -79,7 +79,7 @@ public final class JsonSnapshots<S> implements SnapshotCodec<S> {
 
     @Override
     public S decode(Iterator<byte[]> records) {
-        return read(state.reader(), records);
+        return read(state.storedReader(), records);
     }
 
     private S read(ObjectReader reader, Iterator<byte[]> records) {

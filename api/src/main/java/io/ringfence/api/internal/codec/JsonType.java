@@ -54,10 +54,11 @@ public final class JsonType<T> {
     // Created on first use; two threads may each create one.
     private volatile Cached<TypedWriter> writer;
     private volatile Cached<ObjectReader> reader;
+    private volatile Cached<ObjectReader> storedReader;
     private volatile Cached<ObjectReader> exactReader;
     private volatile Cached<JsonType<T>> used;
     private volatile Boolean ofKotlin;
-    private volatile Boolean untried;
+    private volatile Substitutes.Check check;
     private volatile FlatRecords flat;
 
     private JsonType(
@@ -250,6 +251,18 @@ public final class JsonType<T> {
         return created;
     }
 
+    /** Like {@link #reader}, and checks the {@link Substitutes} of constructors. */
+    ObjectReader storedReader() {
+        if (check() == Substitutes.Check.NONE) return reader();
+        MissingFields now = missing.get();
+        Cached<ObjectReader> known = storedReader;
+        if (isFor(known, now)) return known.value();
+        JsonMapper mapper = mappers.checking(first, form, now);
+        ObjectReader created = mapper.readerFor(rebuilt(declared, mapper.getTypeFactory()));
+        storedReader = new Cached<>(now, created);
+        return created;
+    }
+
     /**
      * @throws IllegalArgumentException if the value cannot be written as JSON
      */
@@ -329,20 +342,24 @@ public final class JsonType<T> {
     }
 
     /**
-     * Like {@link #read(byte[])} for stored data, which may lack a field. It is read twice if no
-     * sample has shown what a constructor substitutes for such a field.
+     * Like {@link #read(byte[])} for stored data, which may lack a field. Also fails if a
+     * constructor substitutes another value for it each time.
      */
     T readStored(byte[] bytes) {
-        T value = read(bytes);
-        if (untried == null) {
-            untried = ShapeWalk.hasUntriedClass(in(Feature.ORDERED_JSON.format()));
-        }
-        Optional<String> difference =
-                untried ? Difference.ignoringOrder(value, read(bytes)) : Optional.empty();
-        if (difference.isEmpty()) return value;
-        throw new IllegalArgumentException(
-                "a constructor gives %s another value at each read: use a constant, or none"
-                        .formatted(difference.get().split(" ", 2)[0]));
+        if (check() == Substitutes.Check.NONE) return read(bytes);
+        byte[] json = asDeclared(bytes);
+        T direct = readFlat(json, true);
+        if (direct != null) return direct;
+        T value = read(storedReader(), json);
+        if (check() != Substitutes.Check.SECOND_READ) return value;
+        Optional<String> why = Substitutes.whyVarying(value, read(storedReader(), json));
+        if (why.isPresent()) throw new IllegalArgumentException(why.get());
+        return value;
+    }
+
+    private Substitutes.Check check() {
+        if (check == null) check = ShapeWalk.checkOf(in(Feature.ORDERED_JSON.format()));
+        return check;
     }
 
     /** Like {@link #read(byte[])} for an operator's JSON, in which no value is coerced. */
@@ -374,10 +391,17 @@ public final class JsonType<T> {
 
     /** The feature to turn off may be null. */
     private T read(byte[] bytes, DeserializationFeature off) {
-        @SuppressWarnings("unchecked") // a record of the declared type
-        T direct = hasStoredInitialValues() ? null : (T) flat().read(bytes);
+        T direct = readFlat(bytes, false);
         if (direct != null) return direct;
-        ObjectReader by = off == null ? reader() : reader().without(off);
+        return read(off == null ? reader() : reader().without(off), bytes);
+    }
+
+    @SuppressWarnings("unchecked") // a record of the declared type
+    private T readFlat(byte[] bytes, boolean checking) {
+        return hasStoredInitialValues() ? null : (T) flat().read(bytes, checking);
+    }
+
+    private T read(ObjectReader by, byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         if (text.indexOf(REPLACEMENT) >= 0 || RawSurrogates.isNeededFor(text)) {
             return read(by, new ByteArrayInputStream(bytes));

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
+import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
@@ -80,7 +81,15 @@ final class ShapeWalk {
             JavaType type,
             BeanDeserializerBase reader,
             List<BeanPropertyWriter> fields,
-            boolean ofKotlin) {}
+            boolean ofKotlin) {
+        /** Whether one constructor gets all the fields. */
+        boolean hasOnlyParameters() {
+            return !(reader instanceof BuilderBasedDeserializer)
+                    && fields.stream()
+                            .map(field -> reader.findProperty(field.getName()))
+                            .allMatch(CreatorProperty.class::isInstance);
+        }
+    }
 
     /** A field of a Java class that has an initial value. */
     record Initial(Class<?> owner, InitialValues.Slot slot, AbsentValues.Absent value) {}
@@ -221,12 +230,17 @@ final class ShapeWalk {
                 : Optional.empty();
     }
 
-    /** Whether a Java class of that type rejects the samples, so that only real data shows more. */
-    static boolean hasUntriedClass(JsonType<?> root) {
+    /** Only real data shows what a Java class substitutes if it rejects the samples. */
+    static Substitutes.Check checkOf(JsonType<?> root) {
         ShapeWalk walk = new ShapeWalk();
         walk.add(TypeGraph.ROOT, root);
-        return walk.records.values().stream()
-                .anyMatch(of -> !of.ofKotlin() && root.absentValues().rejectsSamples(of.type()));
+        Substitutes.Check check = Substitutes.Check.NONE;
+        for (Described of : walk.records.values()) {
+            if (of.ofKotlin() || !root.absentValues().rejectsSamples(of.type())) continue;
+            if (!of.hasOnlyParameters()) return Substitutes.Check.SECOND_READ;
+            check = Substitutes.Check.CONSTRUCTORS;
+        }
+        return check;
     }
 
     /** The classes and fields whose JSON the graph does not describe. */

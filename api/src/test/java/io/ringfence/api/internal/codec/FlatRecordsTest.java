@@ -107,7 +107,7 @@ class FlatRecordsTest {
                 String json = damaged(new String(expected, StandardCharsets.UTF_8));
                 byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
                 if (random.nextInt(16) == 0) bytes[random.nextInt(bytes.length)] = (byte) 0xC3;
-                Object found = flat.read(bytes);
+                Object found = flat.read(bytes, false);
                 if (found != null) {
                     assertThat(found).as(json).isEqualTo(JACKSON.readValue(bytes, declared));
                     read++;
@@ -131,7 +131,7 @@ class FlatRecordsTest {
                 if (direct != null) assertThat(direct).isEqualTo(expected);
                 String json = damaged(new String(expected, StandardCharsets.UTF_8));
                 byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-                Object found = flat.read(bytes);
+                Object found = flat.read(bytes, false);
                 if (found == null) continue;
                 assertThat(found).as(json).isEqualTo(JACKSON.readValue(bytes, value.getClass()));
                 read++;
@@ -145,7 +145,7 @@ class FlatRecordsTest {
         assertThat(FlatRecords.of(Renamed.class, JACKSON).write(new Renamed("a"))).isNull();
         assertThat(
                         FlatRecords.of(Inherits.class, JACKSON)
-                                .read("{\"name\":\"a\"}".getBytes(StandardCharsets.UTF_8)))
+                                .read("{\"name\":\"a\"}".getBytes(StandardCharsets.UTF_8), false))
                 .isNull();
     }
 

@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import io.ringfence.api.internal.codec.ReleaseTypesTest.Release;
+import io.ringfence.protocol.format.Feature;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -156,9 +159,24 @@ class ValidatingClassesTest {
         }
     }
 
+    @JsonDeserialize(builder = Built.Builder.class)
+    record Built(String iban, String owner, long added) {
+        @JsonPOJOBuilder(withPrefix = "")
+        static final class Builder {
+            private String iban;
+            private String owner;
+            private long added = NUMBERS.incrementAndGet();
+
+            Built build() {
+                check(iban);
+                return new Built(iban, owner, added);
+            }
+        }
+    }
+
     @Test
     void storedDataIsNeverReadAsTwoValues() {
-        for (Class<?> each : List.of(Numbered.class, Drawn.class)) {
+        for (Class<?> each : List.of(Numbered.class, Drawn.class, Created.class, Built.class)) {
             JsonType<Object> type = of(each).type();
             String why = each.getSimpleName() + ".added another value at each read";
             assertThatIllegalArgumentException()
@@ -169,7 +187,64 @@ class ValidatingClassesTest {
                     .withMessageContaining(why);
 
             Object command = LaterNames.NONE.read(ReleaseTypes.COMMANDS, type, STORED);
-            assertThat(type.readStored(type.write(command))).isEqualTo(command);
+            assertThat(type.write(type.readStored(type.write(command))))
+                    .isEqualTo(type.write(command));
         }
+    }
+
+    /** Accepts the samples, but only because they have no payee. */
+    record Payment(Before payee, long added) {
+        Payment {
+            if (payee != null && added == 0) added = NUMBERS.incrementAndGet();
+        }
+    }
+
+    @Test
+    void theOwnerOfAValidatingClassIsCheckedToo() {
+        byte[] json = "{\"payee\":{\"iban\":\"DE89\"}}".getBytes(UTF_8);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> of(Payment.class).type().readStored(json))
+                .withMessageContaining("Payment.added another value at each read");
+    }
+
+    record Register(List<Numbered> all) {}
+
+    @Test
+    void aSnapshotIsNeverReadAsTwoValues() {
+        byte[] json = "{\"all\":[{\"iban\":\"DE89\",\"owner\":\"ann\"}]}".getBytes(UTF_8);
+        for (int format : List.of(JsonFormat.FIRST, Feature.ORDERED_JSON.format())) {
+            var snapshots = new JsonSnapshots<>(of(Register.class).type().in(format));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> snapshots.decode(List.of(json).iterator()))
+                    .withMessageContaining("Numbered.added another value at each read");
+        }
+    }
+
+    record Counted(String iban, String note, String currency) {
+        static final AtomicLong CALLS = new AtomicLong();
+
+        Counted {
+            check(iban);
+            CALLS.incrementAndGet();
+            if (currency == null) currency = "EUR";
+        }
+    }
+
+    record Payees(List<Counted> all) {}
+
+    @Test
+    void onlyAnObjectWithASubstituteIsCreatedTwice() {
+        String whole = "{\"currency\":\"CHF\",\"iban\":\"DE89\"}";
+        assertThat(calls(Counted.class, whole)).isEqualTo(1);
+        assertThat(calls(Payees.class, "{\"all\":[%s,%s]}".formatted(whole, whole))).isEqualTo(2);
+        assertThat(calls(Payees.class, "{\"all\":[%s,{\"iban\":\"DE89\"}]}".formatted(whole)))
+                .isEqualTo(3);
+    }
+
+    private static long calls(Class<?> type, String json) {
+        JsonType<Object> stored = of(type).type();
+        long before = Counted.CALLS.get();
+        stored.readStored(json.getBytes(UTF_8));
+        return Counted.CALLS.get() - before;
     }
 }
