@@ -14,6 +14,7 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,11 +69,11 @@ final class ImportFields {
 
     Repair.Import command() {
         if (key == null) throw malformed("it has no key");
-        if (state.isEmpty() && timers.map(SortedMap::isEmpty).orElse(true)) {
+        if (state.isEmpty() && timers.map(Map::isEmpty).orElse(true)) {
             throw malformed("it has no state");
         }
         String id = EntityIds.of(options.kind().name(), key);
-        timers.ifPresent(all -> all.forEach((name, time) -> checkName(id, name)));
+        timers.ifPresent(all -> all.keySet().forEach(name -> checkName(id, name)));
         Optional<GivenState> given = state.map(json -> new GivenState(json, revision, !asStored));
         given.ifPresent(one -> options.kind().states().check(id, one));
         boolean guarded = options.replaces() && !options.forces();
