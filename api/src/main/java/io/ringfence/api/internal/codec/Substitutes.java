@@ -34,6 +34,9 @@ final class Substitutes extends ValueInstantiator.Delegating {
         SECOND_READ
     }
 
+    private static final String VARYING =
+            "a constructor gives %s another value at each read: use a constant, or none";
+
     /** By the name of a field: whether an object has a value there. */
     private final Map<String, Predicate<Object>> filled = new HashMap<>();
 
@@ -72,10 +75,7 @@ final class Substitutes extends ValueInstantiator.Delegating {
     /** The complaint about two reads of the same JSON; empty if they are equal. */
     static Optional<String> whyVarying(Object first, Object second) {
         return Difference.ignoringOrder(first, second)
-                .map(
-                        difference ->
-                                "a constructor gives %s another value at each read: use a constant, or none"
-                                        .formatted(difference.split(" ", 2)[0]));
+                .map(difference -> VARYING.formatted(difference.split(" ", 2)[0]));
     }
 
     @Override
