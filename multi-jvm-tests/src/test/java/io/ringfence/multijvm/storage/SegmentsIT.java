@@ -82,9 +82,9 @@ class SegmentsIT {
         // Only r2 still has the embedded database, and so a single copy of its segments.
         killDuringASnapshot(r2);
         fetchOnlyWhatIsMissing(r2);
-        assertNoQuarantine(r1, r2, r3);
         damage(r1, "was repaired from the database");
-        damage(r2, "has no intact copy");
+        damage(r2, "Check the disk of");
+        assertNoQuarantine(r1, r2, r3);
         wipeAndKillDuringTheTransfer(r2);
 
         counters.snapshot();
@@ -239,7 +239,7 @@ class SegmentsIT {
             }
         }
         Files.delete(largest.get(1));
-        // A leader that cannot read a segment hands over.
+        // Only a leader reads the segments before the scrub comes round.
         counters.await(
                 "the segments are intact again",
                 () -> {

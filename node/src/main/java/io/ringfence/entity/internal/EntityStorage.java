@@ -9,6 +9,7 @@ import io.ringfence.entity.internal.store.EntityDirectory;
 import io.ringfence.entity.internal.store.EntityFiles;
 import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.internal.state.ReadAhead;
+import io.ringfence.internal.state.SnapshotPeers;
 import io.ringfence.internal.state.SnapshotSegments;
 import io.ringfence.internal.state.SnapshotVerifier;
 import io.ringfence.internal.state.SnapshotWork;
@@ -17,6 +18,7 @@ import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
@@ -32,6 +34,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -154,6 +157,11 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
     @Override
     public void attach(Supplier<ChunkStore> chunks, boolean external, Consumer<Local> rules) {
         files.attach(chunks, external, rules);
+    }
+
+    @Override
+    public void join(ReplicaId self, SnapshotPeers peers, IntSupplier nodeGroups) {
+        files.join(self, peers, nodeGroups);
     }
 
     @Override

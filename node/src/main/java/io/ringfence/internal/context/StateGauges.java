@@ -3,6 +3,7 @@ package io.ringfence.internal.context;
 import io.ringfence.ReplicaRole;
 import io.ringfence.internal.metrics.Labels;
 import io.ringfence.internal.metrics.MeterFactory;
+import io.ringfence.internal.state.SnapshotSegments;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Resync;
@@ -32,6 +33,13 @@ public final class StateGauges {
         gauges.registerSnapshots();
         gauges.registerServing();
         gauges.registerTasks();
+    }
+
+    public static void register(MeterFactory meters, SnapshotSegments segments) {
+        meters.gauge(
+                "ringfence.segments.damaged",
+                "Segments of its entities that wait for their repair.",
+                segments::damaged);
     }
 
     private void registerLog() {

@@ -156,7 +156,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     .toByteArray();
         }
         if (message instanceof StatusMessage.Reported m) {
-            return WireValues.record(m.status()).toByteArray();
+            return WireValues.record(m).toByteArray();
         }
         throw new IllegalArgumentException("no bytes for a " + message.getClass().getName());
     }
@@ -211,9 +211,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
             case "W1:TakeOver" -> WireValues.takeOver(WireProto.TakeOver.parseFrom(bytes));
             case "W1:MakeRoom" -> WireValues.yieldLeadership(WireProto.MakeRoom.parseFrom(bytes));
             case "W1:Report" -> report(WireProto.Report.parseFrom(bytes));
-            case "W1:Reported" ->
-                    new StatusMessage.Reported(
-                            WireValues.status(WireProto.Reported.parseFrom(bytes)));
+            case "W1:Reported" -> WireValues.reported(WireProto.Reported.parseFrom(bytes));
             default -> throw new IllegalArgumentException("it is of a newer version than this one");
         };
     }

@@ -2,6 +2,7 @@ package io.ringfence.internal.message;
 
 import akka.actor.AddressFromURIString;
 import akka.cluster.UniqueAddress;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.ringfence.ClockStatus;
 import io.ringfence.EffectsStatus;
@@ -17,10 +18,12 @@ import io.ringfence.api.internal.wire.WatchFormat;
 import io.ringfence.internal.proto.WireProto;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.persistence.codec.MembersCodec;
+import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.NamedMembers;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Resync;
+import io.ringfence.protocol.SnapshotId;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +33,33 @@ import java.util.Optional;
 final class WireValues {
     private WireValues() {}
 
-    static WireProto.Reported record(ReplicaStatus s) {
+    static WireProto.Reported record(StatusMessage.Reported m) {
+        WireProto.Reported.Builder record = record(m.status()).toBuilder();
+        m.newest().map(WireValues::record).ifPresent(record::setNewest);
+        return record.build();
+    }
+
+    private static WireProto.NewestSnapshot record(StatusMessage.Newest newest) {
+        return WireProto.NewestSnapshot.newBuilder()
+                .setAt(ProtoValues.record(newest.id().at()))
+                .setContent(ByteString.copyFrom(newest.id().content().toByteArray()))
+                .setWitness(newest.witness().name())
+                .build();
+    }
+
+    static StatusMessage.Reported reported(WireProto.Reported r) {
+        return new StatusMessage.Reported(
+                status(r), r.hasNewest() ? Optional.of(newest(r.getNewest())) : Optional.empty());
+    }
+
+    private static StatusMessage.Newest newest(WireProto.NewestSnapshot r) {
+        Digest content = Digest.of(r.getContent().toByteArray());
+        return new StatusMessage.Newest(
+                new SnapshotId(ProtoValues.entryId(r.getAt()), content),
+                ReplicaId.of(r.getWitness()));
+    }
+
+    private static WireProto.Reported record(ReplicaStatus s) {
         WireProto.Reported.Builder record =
                 WireProto.Reported.newBuilder()
                         .setNode(s.node())
@@ -71,7 +100,7 @@ final class WireValues {
         return record.build();
     }
 
-    static ReplicaStatus status(WireProto.Reported r) {
+    private static ReplicaStatus status(WireProto.Reported r) {
         return new ReplicaStatus(
                 r.getNode(),
                 r.getGroup(),

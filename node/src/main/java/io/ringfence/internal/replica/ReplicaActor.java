@@ -170,7 +170,8 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                         applier::handle,
                         this::applyEarly,
                         chunks::stop);
-        this.snapshots = new Snapshots(context, shared, chunks, applier, stateMachine);
+        this.snapshots =
+                new Snapshots(context, shared, chunks, applier, stateMachine, siblings.router());
         this.reports = new OperatorReports(shared, context.getLog());
         this.removalDetector = new RemovalDetector(shared, siblings.router());
         NodeHeap nodeHeap = NodeHeap.of(context.getSystem());
@@ -239,7 +240,7 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
                 .onCommand(Initialize.class, this::onInitialize)
                 .onCommand(Deliver.class, (s, m) -> onDeliver(s, List.of(m)))
                 .onCommand(DeliverAll.class, (s, m) -> onDeliver(s, m.messages()))
-                .onCommand(DeliverChunk.class, (s, m) -> decide(s, m.snapshotChunkMessage()))
+                .onCommand(DeliverChunk.class, (s, m) -> decide(s, snapshots.received(m)))
                 .onCommand(ReadChunk.class, (s, m) -> decide(s, snapshots.localRead(m)))
                 .onCommand(Tell.class, (s, m) -> decide(s, m.message()))
                 .onCommand(Taken.class, this::onTaken)

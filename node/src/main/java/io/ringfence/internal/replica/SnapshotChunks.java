@@ -351,15 +351,18 @@ final class SnapshotChunks {
 
     /** The requested chunk, or why it is not available. Other requests do not wait for it. */
     CompletionStage<SnapshotChunkMessage> readChunk(SnapshotChunkMessage.FetchChunk m) {
-        return store.thenCompose(s -> read(s, ChunkNames.of(m.snapshot()), m.chunk()))
+        return store.thenCompose(s -> read(s, m))
                 .handle(
                         (bytes, failure) ->
                                 failure == null ? fetched(m, bytes) : refused(m, failure));
     }
 
-    private CompletionStage<Payload> read(ChunkStore s, ChunkedSnapshot name, int chunk) {
-        if (chunk < name.chunks() || segments.isEmpty()) return s.read(name, chunk);
-        return CompletableFuture.supplyAsync(() -> segments.get().read(name, chunk), executor);
+    private CompletionStage<Payload> read(ChunkStore s, SnapshotChunkMessage.FetchChunk m) {
+        ChunkedSnapshot name = ChunkNames.of(m.snapshot());
+        if (m.chunk() < name.chunks() || segments.isEmpty()) return s.read(name, m.chunk());
+        boolean forRepair = RemotePeers.isRepair(m, replica);
+        return CompletableFuture.supplyAsync(
+                () -> segments.get().read(name, m.chunk(), forRepair), executor);
     }
 
     private SnapshotChunkMessage fetched(SnapshotChunkMessage.FetchChunk m, Payload bytes) {

@@ -10,6 +10,7 @@ import io.ringfence.api.internal.codec.JsonFormat;
 import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.ReplicaMessage;
+import io.ringfence.internal.message.RouterMessage;
 import io.ringfence.persistence.ChunkNames;
 import io.ringfence.protocol.LeaderId;
 import io.ringfence.protocol.Payload;
@@ -40,6 +41,7 @@ final class Snapshots {
     private final GroupContext shared;
     private final SnapshotChunks chunks;
     private final Applier<?, ?, ?> applier;
+    private final RemotePeers peers;
 
     /** Local chunk reads. They go through the rules, so that the snapshot is pinned meanwhile. */
     private final Map<Part, CompletableFuture<Payload>> readers = new ConcurrentHashMap<>();
@@ -54,7 +56,8 @@ final class Snapshots {
             GroupContext shared,
             SnapshotChunks chunks,
             Applier<?, ?, ?> applier,
-            StateMachine<?, ?, ?> machine) {
+            StateMachine<?, ?, ?> machine,
+            ActorRef<RouterMessage> router) {
         this.context = context;
         this.machine = machine;
         this.system = context.getSystem();
@@ -62,6 +65,14 @@ final class Snapshots {
         this.chunks = chunks;
         this.applier = applier;
         this.stagger = new SnapshotStagger(shared.clock().nowMillis());
+        this.peers = new RemotePeers(system, shared, router);
+        shared.storage().join(shared.replica(), peers, shared.budget()::groups);
+    }
+
+    /** Returns the message for the rules, which ignore the responses to a repair. */
+    Message received(ReplicaMessage.DeliverChunk m) {
+        peers.onMessage(m.snapshotChunkMessage());
+        return m.snapshotChunkMessage();
     }
 
     /** Holds the next snapshot back for a random time. */
@@ -77,11 +88,13 @@ final class Snapshots {
 
     /** Called after each decision, and before its actions. */
     void onPersisted(ReplicaState state) {
+        peers.follow(state);
         if (!state.snapshot().map(Snapshot::id).equals(followed)) follow(state);
     }
 
     /** The storage switches only to a snapshot that the journal names. */
     void follow(ReplicaState state) {
+        peers.follow(state);
         followed = state.snapshot().map(Snapshot::id);
         shared.storage().fewVoters(ReplicaDisk.hasFewVoters(state));
         shared.storage().follow(followed.map(ChunkNames::of));

@@ -17,6 +17,7 @@ import io.ringfence.internal.membership.GroupNodes;
 import io.ringfence.internal.message.ReplicaMessage;
 import io.ringfence.internal.message.ReplicaView;
 import io.ringfence.internal.message.StatusMessage;
+import io.ringfence.internal.message.StatusMessage.Newest;
 import io.ringfence.internal.message.StatusMessage.Report;
 import io.ringfence.internal.message.StatusMessage.ReportAll;
 import io.ringfence.internal.message.StatusMessage.Reported;
@@ -97,14 +98,23 @@ public final class StatusActor extends AbstractBehavior<StatusMessage> {
     private Behavior<StatusMessage> onLocalView(LocalView m) {
         ReplicaStatus status = statusMapper.status(m.view());
         remember(shared.replica(), status);
-        m.replyTo().tell(new Reported(status));
+        m.replyTo().tell(new Reported(status, newest()));
         return this;
     }
 
     /** The replica is writing or recovering. Its last known status is shown with its age. */
     private Behavior<StatusMessage> onLocalTimeout(LocalTimeout m) {
-        m.replyTo().tell(new Reported(lastKnown(shared.replica())));
+        m.replyTo().tell(new Reported(lastKnown(shared.replica()), newest()));
         return this;
+    }
+
+    /** Only a voter's standing lets a replica send chunks. */
+    private Optional<Newest> newest() {
+        return shared.published()
+                .replica()
+                .filter(view -> view.state().standing().isVoter())
+                .flatMap(view -> view.state().snapshot())
+                .map(held -> new Newest(held.id(), held.copyOf().orElse(shared.replica())));
     }
 
     private Behavior<StatusMessage> onReportAll(ReportAll m) {

@@ -16,7 +16,10 @@ public interface SnapshotSegments {
     /** Stores a chunk of the snapshot that is being received. */
     void write(ChunkedSnapshot head, int chunk, Payload bytes);
 
-    Payload read(ChunkedSnapshot head, int chunk);
+    /**
+     * @param forRepair whether a peer repairs its segment, so that none is asked in turn
+     */
+    Payload read(ChunkedSnapshot head, int chunk, boolean forRepair);
 
     /** Returns once all segments are intact and durable. */
     void verify(ChunkedSnapshot head);
@@ -26,6 +29,9 @@ public interface SnapshotSegments {
 
     /** The replica keeps nothing that only snapshots before this index have listed. */
     long oldestIndex();
+
+    /** How many segments of the newest snapshot wait for their repair. */
+    int damaged();
 
     /** The size of all segments that the replica keeps for its snapshots. */
     long listedBytes();

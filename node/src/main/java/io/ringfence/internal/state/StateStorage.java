@@ -4,6 +4,7 @@ import io.ringfence.api.SnapshotCodec;
 import io.ringfence.api.StateMachine;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkedSnapshot;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
@@ -16,6 +17,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -102,6 +104,13 @@ public interface StateStorage {
      * @param external whether the database is on another disk than the files
      */
     default void attach(Supplier<ChunkStore> chunks, boolean external, Consumer<Local> rules) {}
+
+    /**
+     * Called with {@link #attach}.
+     *
+     * @param nodeGroups how many groups the node runs
+     */
+    default void join(ReplicaId self, SnapshotPeers peers, IntSupplier nodeGroups) {}
 
     /** Whether the group is too small to rebuild this replica. */
     default void fewVoters(boolean are) {}

@@ -26,6 +26,7 @@ import io.ringfence.internal.replica.Messages;
 import io.ringfence.internal.replica.ReplicaFixture;
 import io.ringfence.persistence.CorruptRecord;
 import io.ringfence.persistence.codec.EffectsCodec;
+import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.InSession;
 import io.ringfence.protocol.Incarnation;
@@ -38,6 +39,7 @@ import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Resync;
 import io.ringfence.protocol.ServingState;
+import io.ringfence.protocol.SnapshotId;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.SteadyTime;
 import io.ringfence.protocol.Term;
@@ -134,8 +136,13 @@ class WireSerializerTest {
             samples.add(
                     new RouterMessage.ServingChanged(Term.of(3), state, leader.getRef(), false));
             samples.add(new RouterMessage.ServingChanged(Term.of(3), state, leader.getRef(), true));
-            samples.add(new StatusMessage.Reported(status(state)));
+            samples.add(new StatusMessage.Reported(status(state), Optional.empty()));
         }
+        SnapshotId snapshot = new SnapshotId(EntryId.of(3, 40), Digest.of(new byte[] {1, 2}));
+        samples.add(
+                new StatusMessage.Reported(
+                        status(states().get(0)),
+                        Optional.of(new StatusMessage.Newest(snapshot, ReplicaId.of("r2")))));
         samples.add(new StatusMessage.Report(reader.getRef()));
         samples.add(
                 new LeaderManagerMessage.Transfer(ReplicaId.of("r2"), 60_000, successor.getRef()));

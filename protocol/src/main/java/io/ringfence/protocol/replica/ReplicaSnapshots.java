@@ -167,7 +167,7 @@ final class ReplicaSnapshots {
         if (m.diskFull() && larger.isPresent()) cut = cut.max(larger.get().index().next());
         cut = cut.max(rules.purged(s.log(), taken.index()));
         EntryId base = s.log().idAt(cut).orElseThrow();
-        Snapshot recorded = taken.withCopyOf(copyOf(s, volatileState));
+        Snapshot recorded = taken.withCopyOf(taken.copyOf().or(() -> copyOf(s, volatileState)));
         List<Event> events = List.of(new Event.SnapshotTaken(recorded, base));
         ReplicaState after = ReplicaRules.fold(s, events);
         return new ReplicaDecision(

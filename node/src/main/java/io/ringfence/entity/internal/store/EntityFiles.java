@@ -1,14 +1,17 @@
 package io.ringfence.entity.internal.store;
 
+import io.ringfence.entity.internal.levels.EntityPages;
 import io.ringfence.entity.internal.levels.Merges;
 import io.ringfence.entity.internal.levels.Segment;
 import io.ringfence.entity.internal.levels.SegmentLayout;
+import io.ringfence.internal.state.SnapshotPeers;
 import io.ringfence.internal.state.SnapshotSegments;
 import io.ringfence.internal.state.SnapshotWork;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.ChunkStore;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.snapshot.SnapshotReader;
+import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.effects.StateUnavailable;
 import io.ringfence.protocol.message.Local;
 import java.util.ArrayList;
@@ -18,9 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -64,6 +70,8 @@ public final class EntityFiles implements EntityTable.Source {
     private final SegmentCopies copies;
     private final SegmentTransfer transfer;
     private final EntityRepair repair;
+    private final PeerSegments peers;
+    private final SegmentScrub scrub;
     private final EntityWriter writer;
     private final Map<ChunkedSnapshot, Prepared> prepared = new HashMap<>();
 
@@ -81,6 +89,7 @@ public final class EntityFiles implements EntityTable.Source {
     private volatile EntityTable current;
     private volatile boolean closed;
     private volatile LongSupplier keptBytes;
+    private volatile IntSupplier groups = () -> 1;
     private volatile Runnable beforeRead = () -> {};
 
     /**
@@ -99,6 +108,8 @@ public final class EntityFiles implements EntityTable.Source {
         this.copies = new SegmentCopies(this, directory);
         this.transfer = new SegmentTransfer(this, directory);
         this.repair = new EntityRepair(this, directory, executor);
+        this.peers = new PeerSegments(this, directory);
+        this.scrub = new SegmentScrub(this, () -> groups.getAsInt());
         this.writer = new EntityWriter(this, sizes);
     }
 
@@ -112,6 +123,16 @@ public final class EntityFiles implements EntityTable.Source {
         store = chunks;
         copies.external(external);
         repair.reportTo(rules);
+    }
+
+    /**
+     * Called with {@link #attach}, unless the replica is stopped.
+     *
+     * @param nodeGroups how many groups the node runs
+     */
+    public void join(ReplicaId self, SnapshotPeers others, IntSupplier nodeGroups) {
+        peers.attach(self, others);
+        groups = nodeGroups;
     }
 
     /** Whether the group could not rebuild this replica, which then keeps a second copy. */
@@ -145,6 +166,29 @@ public final class EntityFiles implements EntityTable.Source {
 
     SegmentKeeper keeper() {
         return keeper;
+    }
+
+    PeerSegments peers() {
+        return peers;
+    }
+
+    SegmentScrub scrub() {
+        return scrub;
+    }
+
+    /** Runs work that may block, unless the replica has stopped by then. */
+    void later(long millis, Runnable work) {
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, executor)
+                .execute(
+                        () -> {
+                            if (!closed) work.run();
+                        });
+    }
+
+    /** The current table, if it has that segment; null otherwise. */
+    EntityTable tableOf(Segment segment) {
+        EntityTable table = current;
+        return table != null && table.layout().contains(segment) ? table : null;
     }
 
     SegmentCopies copies() {
@@ -203,14 +247,20 @@ public final class EntityFiles implements EntityTable.Source {
         return EntityMap.over(this, 0, null);
     }
 
-    /** Reads an entity into the cache. Blocks, and may throw {@link StateUnavailable}. */
+    /**
+     * Reads an entity into the cache, and waits for one attempt to repair what is damaged. Blocks,
+     * and may throw {@link StateUnavailable}.
+     */
     public Loaded load(String id) {
         while (true) {
             EntityTable table = current;
+            long replaced = repair.replacedFiles();
             try {
                 return new Loaded(table, id);
             } catch (StateUnavailable e) {
-                if (table == current) throw e;
+                if (table != current) continue;
+                repair.mendAround(table, EntityPages.key(id));
+                if (table == current && repair.replacedFiles() == replaced) throw e;
             }
         }
     }
@@ -255,7 +305,7 @@ public final class EntityFiles implements EntityTable.Source {
     public void follow(Optional<ChunkedSnapshot> snapshot) {
         if (!snapshot.equals(newest)) switchTo(snapshot);
         snapshot.ifPresent(transfer::onRecorded);
-        repair.onSwitched();
+        repair.retryLater();
         keeper.sweepLater();
     }
 
@@ -273,6 +323,7 @@ public final class EntityFiles implements EntityTable.Source {
                 new EntityTable(
                         this, snapshot.get(), next.layout(), next.state().isSegmented(), current);
         next.state().release();
+        scrub.start(current);
         if (written != null && written.layout() == next.layout()) written = null;
         prepared.keySet().removeIf(each -> each.entryId().compareTo(snapshot.get().entryId()) <= 0);
     }
@@ -281,7 +332,10 @@ public final class EntityFiles implements EntityTable.Source {
     synchronized EntityTable use(
             ChunkedSnapshot snapshot, SegmentLayout layout, boolean segmented) {
         EntityTable table = new EntityTable(this, snapshot, layout, segmented, current);
-        if (isNewest(snapshot)) current = table;
+        if (isNewest(snapshot)) {
+            current = table;
+            scrub.start(current);
+        }
         return table;
     }
 

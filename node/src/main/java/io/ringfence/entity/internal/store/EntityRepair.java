@@ -1,9 +1,11 @@
 package io.ringfence.entity.internal.store;
 
 import io.ringfence.entity.internal.levels.EntityPages;
+import io.ringfence.entity.internal.levels.Level;
 import io.ringfence.entity.internal.levels.Segment;
 import io.ringfence.entity.internal.levels.SegmentLayout;
 import io.ringfence.entity.internal.levels.SegmentSource;
+import io.ringfence.entity.internal.store.PeerSegments.Prospect;
 import io.ringfence.internal.state.StateStorage.Image;
 import io.ringfence.persistence.ChunkFailure;
 import io.ringfence.persistence.ChunkNames;
@@ -12,37 +14,33 @@ import io.ringfence.persistence.snapshot.SnapshotReader;
 import io.ringfence.protocol.message.Local;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a replica's newest snapshot, and mends its segments from their {@link SegmentCopies}.
- * Without an intact copy the rules learn that the snapshot is lost (ADR 0016), and a rebuild
- * fetches what is damaged. Thread-safe.
+ * Opens a replica's newest snapshot, and mends its segments from their {@link SegmentCopies}, or
+ * else from {@link PeerSegments}. Only if no peer can help do the rules learn that the snapshot is
+ * lost (ADR 0016). Thread-safe.
  */
 public final class EntityRepair {
     private static final Logger LOG = LoggerFactory.getLogger(EntityRepair.class);
 
-    /** The verification of a large snapshot waits, so that it does not slow the start down. */
-    private static final long BYTES_PER_MILLI_OF_DELAY = 16 << 10;
+    /** The pause between two attempts to repair. It doubles while they fail. */
+    private static final long PAUSE_MILLIS_MIN = 500;
 
-    private static final long DELAY_MILLIS_MAX = 30_000;
-    private static final long VERIFIED_BYTES_PER_MILLI = 64 << 10;
-
-    /** A disk that keeps failing is not rewritten without a pause. */
-    private static final long PAUSE_MILLIS = 1_000;
+    private static final long PAUSE_MILLIS_MAX = 30_000;
 
     private final EntityFiles files;
     private final EntityDirectory directory;
@@ -54,7 +52,12 @@ public final class EntityRepair {
      */
     private final Set<Segment> damaged = ConcurrentHashMap.newKeySet();
 
-    private final AtomicInteger verifications = new AtomicInteger();
+    /** Fair, so that a request does not wait for the repair of a whole directory. */
+    private final Lock mending = new ReentrantLock(true);
+
+    private final AtomicLong replacedFiles = new AtomicLong();
+    private final AtomicBoolean retrying = new AtomicBoolean();
+    private volatile long warnedAtNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
     private volatile Consumer<Local> toRules;
 
     EntityRepair(EntityFiles files, EntityDirectory directory, Executor executor) {
@@ -91,7 +94,7 @@ public final class EntityRepair {
         }
     }
 
-    private boolean isHeadDamaged(ChunkedSnapshot head) {
+    boolean isHeadDamaged(ChunkedSnapshot head) {
         try {
             SnapshotReader.verify(files.store(), head);
             return false;
@@ -110,22 +113,25 @@ public final class EntityRepair {
         return new Image<>(table.state(), reader.sessions(), reader.effects());
     }
 
+    /** Entries are applied without a read, so the peers may deliver the segments later. */
     private EntityTable open(ChunkedSnapshot head, SegmentLayout layout) {
         List<Segment> segments = files.keeper().remember(head, layout).segments();
-        List<Segment> lacking =
-                segments.stream().filter(each -> isDamaged(each) || !directory.has(each)).toList();
+        List<Segment> lacking = segments.stream().filter(each -> !isUsable(each)).toList();
         if (!lacking.isEmpty()) {
             LOG.warn(
                     "{} of the {} segments in {} are missing or damaged, and are read from the"
-                            + " database if it has copies",
+                            + " database or from other replicas",
                     lacking.size(),
                     segments.size(),
                     directory.path());
         }
-        for (Segment each : lacking) restoreFile(head, each, "it is missing or damaged");
+        for (Segment each : lacking) {
+            if (!restoreFile(each) && !files.peers().exist()) {
+                throw corrupt(head, each, "it is missing or damaged, and has no intact copy");
+            }
+        }
         EntityTable table = files.use(head, layout, true);
-        long delayMillis = Math.min(layout.bytes() / BYTES_PER_MILLI_OF_DELAY, DELAY_MILLIS_MAX);
-        verifyLater(head, new ArrayDeque<>(segments), verifications.incrementAndGet(), delayMillis);
+        retryLater();
         return table;
     }
 
@@ -142,55 +148,81 @@ public final class EntityRepair {
         return table.get();
     }
 
-    boolean isDamaged(Segment segment) {
-        return damaged.contains(segment);
+    /** Whether its file has the right size, and no known damage. */
+    boolean isUsable(Segment segment) {
+        return directory.has(segment) && !damaged.contains(segment);
+    }
+
+    /** The segments of the current table that wait for their repair. */
+    List<Segment> unrepaired() {
+        return damaged.stream().filter(each -> files.tableOf(each) != null).toList();
     }
 
     void onReplaced(Segment segment) {
+        if (!damaged.contains(segment) && !queued.contains(segment)) return;
+        replacedFiles.incrementAndGet();
         damaged.remove(segment);
     }
 
+    /** How often a suspect file was replaced. */
+    long replacedFiles() {
+        return replacedFiles.get();
+    }
+
     /**
-     * The rules ignore the loss of a snapshot that is no longer the newest, so they learn of it
-     * again.
+     * Replaces a damaged file of any snapshot, or throws {@link ChunkFailure.Corrupt}. Blocks.
+     *
+     * @param fromPeers false while a peer's repair waits, because each might wait for the other
      */
-    void onSwitched() {
-        damaged.forEach(this::mendLater);
-    }
-
-    /** Replaces a damaged file from its copy, or throws {@link ChunkFailure.Corrupt}. Blocks. */
-    void replace(ChunkedSnapshot head, Segment segment, IOException damage) {
-        try {
-            restoreFile(head, segment, damage.toString());
-        } catch (ChunkFailure.Corrupt e) {
+    void replace(ChunkedSnapshot head, Segment segment, IOException damage, boolean fromPeers) {
+        if (restoreFile(segment)) {
+            warnOfDamage("the database", damage);
+        } else if (!fromPeers || fetch(head, segment, damage).prospect() != Prospect.INTACT) {
             mendLater(segment);
-            throw e;
+            throw corrupt(head, segment, damage.toString());
         }
-        warnOfDamage(damage);
     }
 
-    private void restoreFile(ChunkedSnapshot head, Segment segment, String why) {
+    /** False, and the segment counts as damaged, if the database has no intact copy. */
+    private boolean restoreFile(Segment segment) {
         try {
             files.copies().restore(segment);
+            return true;
         } catch (ChunkFailure.Corrupt | ChunkFailure.Missing e) {
             damaged.add(segment);
-            throw new ChunkFailure.Corrupt(
-                    head,
-                    "the segment " + directory.fileOf(segment) + " has no intact copy, and " + why);
+            return false;
         } catch (IOException e) {
             throw directory.unwritable(e);
         }
     }
 
-    private void warnOfDamage(IOException damage) {
+    private PeerSegments.Result fetch(ChunkedSnapshot head, Segment segment, IOException damage) {
+        try {
+            PeerSegments.Result result = files.peers().fetch(head, segment);
+            if (result.prospect() == Prospect.INTACT) warnOfDamage(result.detail(), damage);
+            return result;
+        } catch (IOException e) {
+            throw directory.unwritable(e);
+        }
+    }
+
+    /** Other nodes log this text too, so it says whose file it is about. */
+    private ChunkFailure corrupt(ChunkedSnapshot head, Segment segment, String why) {
+        return new ChunkFailure.Corrupt(
+                head,
+                "the segment %s is damaged on the disk of %s: %s"
+                        .formatted(directory.fileOf(segment), files.peers().self(), why));
+    }
+
+    private void warnOfDamage(String source, IOException damage) {
         LOG.warn(
-                "a segment was damaged, and was repaired from the database. Check the disk of {}:"
-                        + " {}",
+                "a segment was damaged, and was repaired from {}. Check the disk of {}: {}",
+                source,
                 directory.path(),
                 damage.toString());
     }
 
-    /** For reads that requests wait for. They fail at once. */
+    /** For reads that may run on an actor's thread. They fail at once. */
     SegmentSource mendingLater() {
         return source(
                 segment -> {
@@ -203,7 +235,7 @@ public final class EntityRepair {
         return source(this::mend);
     }
 
-    private SegmentSource source(Predicate<Segment> mending) {
+    private SegmentSource source(Predicate<Segment> repair) {
         return new SegmentSource() {
             @Override
             public void read(Segment segment, int offset, byte[] into, int length)
@@ -213,7 +245,7 @@ public final class EntityRepair {
 
             @Override
             public boolean mend(Segment segment, IOException failure) {
-                return mending.test(segment);
+                return repair.test(segment);
             }
         };
     }
@@ -223,101 +255,123 @@ public final class EntityRepair {
         executor.execute(
                 () -> {
                     if (mend(segment)) queued.remove(segment);
-                    else later(PAUSE_MILLIS, () -> queued.remove(segment));
+                    else files.later(PAUSE_MILLIS_MIN, () -> queued.remove(segment));
                 });
     }
 
-    private void later(long millis, Runnable work) {
-        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, executor).execute(work);
-    }
-
-    /** The current table, if it has that segment; null otherwise. */
-    private EntityTable tableOf(Segment segment) {
-        EntityTable table = files.current();
-        return table != null && table.layout().contains(segment) ? table : null;
+    /** Repairs the suspect segments that may have that key, after its read has failed. Blocks. */
+    void mendAround(EntityTable table, byte[] key) {
+        for (Level level : table.layout().levels()) {
+            int number = level.segmentOf(key);
+            Segment segment = number < 0 ? null : level.segments().get(number);
+            if (segment != null && (queued.contains(segment) || damaged.contains(segment))) {
+                mend(segment);
+            }
+        }
     }
 
     /**
-     * Whether the segment is intact now. If the repair fails, the next read of the damage tries
-     * again. Blocks.
+     * Tries again until the current table has no damage. The rules ignore the loss of a snapshot
+     * that is no longer the newest, so they learn of it again.
      */
-    private synchronized boolean mend(Segment segment) {
-        EntityTable table = tableOf(segment);
-        if (table == null) {
-            files.forgetWritten(segment);
-            return false;
-        }
-        try {
-            directory.verify(segment);
-            damaged.remove(segment);
-            return true;
-        } catch (IOException damage) {
-            return tableOf(segment) != null && mend(table, segment, damage);
-        }
+    void retryLater() {
+        if (!unrepaired().isEmpty() && !retrying.getAndSet(true)) retryAfter(PAUSE_MILLIS_MIN);
     }
 
-    private boolean mend(EntityTable table, Segment segment, IOException damage) {
-        ChunkedSnapshot head = table.snapshot();
-        try {
-            if (!directory.isDamage(segment, damage)) throw new UncheckedIOException(damage);
-            if (!isDamaged(segment)) files.onDamage();
-            if (table.isSegmented()) restoreFile(head, segment, damage.toString());
-            else files.read(head, reader -> build(EntityPages.first(reader), reader));
-            warnOfDamage(damage);
-            return true;
-        } catch (ChunkFailure.Corrupt | ChunkFailure.Missing e) {
-            toRules.accept(new Local.SnapshotLost(ChunkNames.id(head), e.getMessage()));
-        } catch (RuntimeException e) {
-            warnOfFailure(e);
+    private void retryAfter(long millis) {
+        files.later(
+                millis,
+                () -> {
+                    retry();
+                    retrying.set(false);
+                    if (!unrepaired().isEmpty() && !retrying.getAndSet(true)) {
+                        retryAfter(Math.min(2 * millis, PAUSE_MILLIS_MAX));
+                    }
+                });
+    }
+
+    /**
+     * Only a snapshot gets rid of a segment that the peers have merged away. After a late repair
+     * one is due too, because the damage may have made the last one fail. Blocks.
+     */
+    void retry() {
+        boolean needsSnapshot = false;
+        for (Segment each : unrepaired()) {
+            Prospect prospect = attempt(each);
+            if (prospect == Prospect.LOST) return;
+            needsSnapshot |= prospect != Prospect.PENDING;
         }
+        if (needsSnapshot) files.peers().requestSnapshot();
+    }
+
+    /** Whether the segment is in the current table, and is intact now. Blocks. */
+    boolean mend(Segment segment) {
+        if (attempt(segment) == Prospect.INTACT) return true;
+        retryLater();
         return false;
     }
 
-    private void warnOfFailure(Exception e) {
+    private Prospect attempt(Segment segment) {
+        mending.lock();
+        try {
+            if (files.tableOf(segment) == null) {
+                files.forgetWritten(segment);
+                return Prospect.PENDING;
+            }
+            directory.verify(segment);
+            damaged.remove(segment);
+            return Prospect.INTACT;
+        } catch (IOException damage) {
+            EntityTable table = files.tableOf(segment);
+            return table == null ? Prospect.PENDING : attempt(table, segment, damage);
+        } finally {
+            mending.unlock();
+        }
+    }
+
+    private Prospect attempt(EntityTable table, Segment segment, IOException damage) {
+        ChunkedSnapshot head = table.snapshot();
+        try {
+            if (!directory.isDamage(segment, damage)) throw new UncheckedIOException(damage);
+            if (!damaged.contains(segment)) files.onDamage();
+            if (!table.isSegmented()) {
+                files.read(head, reader -> build(EntityPages.first(reader), reader));
+            } else if (!restoreFile(segment)) {
+                return fetchOrWait(head, segment, damage);
+            }
+            warnOfDamage("the database", damage);
+            return Prospect.INTACT;
+        } catch (ChunkFailure.Corrupt | ChunkFailure.Missing e) {
+            toRules.accept(new Local.SnapshotLost(ChunkNames.id(head), e.getMessage()));
+            return Prospect.LOST;
+        } catch (RuntimeException e) {
+            warnOfFailure(e);
+            return Prospect.PENDING;
+        }
+    }
+
+    private Prospect fetchOrWait(ChunkedSnapshot head, Segment segment, IOException damage) {
+        PeerSegments.Result result = fetch(head, segment, damage);
+        if (result.prospect() == Prospect.LOST) {
+            throw corrupt(head, segment, damage + ". It has no intact copy: " + result.detail());
+        }
+        if (result.prospect() != Prospect.INTACT
+                && System.nanoTime() - warnedAtNanos > TimeUnit.MINUTES.toNanos(1)) {
+            warnedAtNanos = System.nanoTime();
+            LOG.warn(
+                    "the damaged segment {} waits for its repair: {}. Check that disk",
+                    directory.fileOf(segment),
+                    result.detail());
+        }
+        return result.prospect();
+    }
+
+    void warnOfFailure(Exception e) {
         if (!files.isClosed()) {
             LOG.warn(
                     "a segment in {} cannot be checked or repaired now: {}",
                     directory.path(),
                     e.toString());
         }
-    }
-
-    /** Reads one segment at a time, and its copy, until another snapshot is restored. */
-    private void verifyLater(ChunkedSnapshot head, Queue<Segment> left, int run, long millis) {
-        later(
-                millis,
-                () -> {
-                    if (files.isClosed() || run != verifications.get()) return;
-                    try {
-                        if (left.isEmpty()) {
-                            if (files.copies().areWanted() && files.isNewest(head)) {
-                                files.copies().writeHead(head);
-                            }
-                        } else if (verify(left.element())) {
-                            verifyLater(
-                                    head,
-                                    left,
-                                    run,
-                                    left.remove().bytes() / VERIFIED_BYTES_PER_MILLI);
-                        } else {
-                            verifyLater(head, left, run, DELAY_MILLIS_MAX);
-                        }
-                    } catch (IOException | RuntimeException e) {
-                        warnOfFailure(e);
-                        verifyLater(head, left, run, DELAY_MILLIS_MAX);
-                    }
-                });
-    }
-
-    /** False if the segment is still needed, and is not intact. */
-    private boolean verify(Segment segment) throws IOException {
-        if (!mend(segment)) return tableOf(segment) == null;
-        if (files.copies().areWanted()) {
-            try (SegmentKeeper.Hold hold = files.keeper().hold()) {
-                hold.keep(List.of(segment));
-                if (tableOf(segment) != null) files.copies().mend(segment);
-            }
-        }
-        return true;
     }
 }

@@ -8,9 +8,12 @@ import io.ringfence.entity.internal.levels.SegmentLayout;
 import io.ringfence.internal.state.SnapshotWork;
 import io.ringfence.persistence.ChunkedSnapshot;
 import io.ringfence.persistence.snapshot.SnapshotReader;
+import io.ringfence.protocol.ReplicaId;
+import io.ringfence.protocol.effects.StateUnavailable;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -32,6 +35,29 @@ public final class EntityWriter {
      */
     public Iterator<byte[]> records(EntityMap state, SnapshotWork work) {
         if (!state.isSegmented()) return state.records();
+        try {
+            return merged(state, work);
+        } catch (StateUnavailable e) {
+            if (!borrowBase(state, work)) throw e;
+            return merged(state, work);
+        }
+    }
+
+    /** Continues from a peer's newer segments, if the peers have merged a damaged one away. */
+    private boolean borrowBase(EntityMap state, SnapshotWork work) {
+        EntityTable table = files.current();
+        if (table == null || files.repair().unrepaired().isEmpty()) return false;
+        try (SegmentKeeper.Hold hold = files.keeper().hold()) {
+            Optional<SegmentLayout> base =
+                    files.peers().borrow(table.count(), state.count(), hold, work);
+            base.ifPresent(layout -> files.written(layout, state, work));
+            return base.isPresent();
+        } catch (IOException e) {
+            throw files.directory().unwritable(e);
+        }
+    }
+
+    private Iterator<byte[]> merged(EntityMap state, SnapshotWork work) {
         List<ChangeLayer> layers = state.inHeap();
         long floor = layers.get(layers.size() - 1).from();
         try (SnapshotPacer pacer = new SnapshotPacer(work, files.store());
@@ -97,7 +123,9 @@ public final class EntityWriter {
             throw new IllegalArgumentException("the head lists other segments");
         }
         if (files.copies().areWanted()) copy(head, layout.segments(), work);
-        work.describe(files.keeper().remember(head, layout)::addTo);
+        SegmentChunks listed = files.keeper().remember(head, layout);
+        Optional<ReplicaId> lender = files.peers().lender();
+        work.describe(described -> listed.addTo(described).withCopyOf(lender));
         files.prepared(head, layout, state);
     }
 

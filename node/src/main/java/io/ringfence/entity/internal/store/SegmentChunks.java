@@ -41,6 +41,10 @@ final class SegmentChunks {
         return (segment.bytes() - 1) / chunkBytes + 1;
     }
 
+    int firstChunk(Segment segment) {
+        return starts[segments.indexOf(segment)];
+    }
+
     /** Adds the segments to the description of their head. */
     Snapshot addTo(Snapshot head) {
         return head.withSegments(

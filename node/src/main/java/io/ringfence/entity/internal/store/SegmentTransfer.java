@@ -71,7 +71,7 @@ final class SegmentTransfer implements SnapshotSegments {
         files.onIncoming();
         if (before != null) before.hold().close();
         files.keeper().sweepLater();
-        return listed.chunksOf(each -> directory.has(each) && !files.repair().isDamaged(each));
+        return listed.chunksOf(files.repair()::isUsable);
     }
 
     /** The journal names that snapshot. Does not block. */
@@ -147,25 +147,27 @@ final class SegmentTransfer implements SnapshotSegments {
      * where it is.
      */
     @Override
-    public Payload read(ChunkedSnapshot head, int chunk) {
+    public Payload read(ChunkedSnapshot head, int chunk, boolean forRepair) {
         SegmentChunks.Part part = listedBy(head).part(chunk);
         byte[] bytes = new byte[part.length()];
         try {
-            if (part.offset() == 0) requireIntact(head, part.segment());
+            if (part.offset() == 0) requireIntact(head, part.segment(), !forRepair);
             directory.read(part.segment(), part.offset(), bytes, bytes.length);
         } catch (IOException e) {
             files.repair().mendingLater().mend(part.segment(), e);
-            throw new ChunkFailure.Corrupt(head, chunk, e.toString());
+            throw new ChunkFailure.Unavailable(
+                    "%s cannot read %s: %s".formatted(files.peers().self(), part.segment(), e), e);
         }
         return Payload.wrap(bytes);
     }
 
-    private void requireIntact(ChunkedSnapshot head, Segment segment) throws IOException {
+    private void requireIntact(ChunkedSnapshot head, Segment segment, boolean fromPeers)
+            throws IOException {
         try {
             directory.verify(segment);
         } catch (IOException e) {
             if (!directory.isDamage(segment, e)) throw e;
-            files.repair().replace(head, segment, e);
+            files.repair().replace(head, segment, e, fromPeers);
         }
     }
 
@@ -177,11 +179,9 @@ final class SegmentTransfer implements SnapshotSegments {
         try {
             for (Segment each : segments) {
                 if (files.isClosed()) throw new CancellationException();
-                if (verified.contains(each)
-                        && directory.has(each)
-                        && !files.repair().isDamaged(each)) continue;
+                if (verified.contains(each) && files.repair().isUsable(each)) continue;
                 try {
-                    requireIntact(head, each);
+                    requireIntact(head, each, true);
                     onVerified(each);
                 } catch (ChunkFailure.Corrupt e) {
                     // The others are checked too, so that one transfer replaces all that are
@@ -208,6 +208,11 @@ final class SegmentTransfer implements SnapshotSegments {
     @Override
     public long oldestIndex() {
         return files.keeper().oldestIndex();
+    }
+
+    @Override
+    public int damaged() {
+        return files.repair().unrepaired().size();
     }
 
     @Override

@@ -96,7 +96,7 @@ class EntityBackupTest {
                 bytes.writeBytes(
                         (n < head.chunks()
                                         ? SnapshotReader.await(replica.store.read(head, n))
-                                        : replica.files.transfer().read(head, n))
+                                        : replica.files.transfer().read(head, n, false))
                                 .toByteArray());
             }
             assertThat(bytes.size()).isEqualTo(whole.bytes());

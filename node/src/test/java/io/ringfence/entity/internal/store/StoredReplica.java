@@ -167,10 +167,15 @@ final class StoredReplica implements AutoCloseable {
         return state;
     }
 
-    EntityMap restart() {
+    /** The first half of a restart. */
+    void reopen() {
         files.close();
         start();
         record(newest);
+    }
+
+    EntityMap restart() {
+        reopen();
         return restore();
     }
 
@@ -190,7 +195,9 @@ final class StoredReplica implements AutoCloseable {
     }
 
     void fetch(StoredReplica source, ChunkedSnapshot head, List<Integer> chunks) {
-        for (int n : chunks) files.transfer().write(head, n, source.files.transfer().read(head, n));
+        for (int n : chunks) {
+            files.transfer().write(head, n, source.files.transfer().read(head, n, false));
+        }
     }
 
     /** Receives the source's newest snapshot, and returns the segments that it had to fetch. */
