@@ -23,14 +23,14 @@ import javax.sql.DataSource;
  * waits 5 s for one with an older term, and then ends its session. In a task of {@code
  * whileLeading}, the connection is aborted when the epoch ends.
  *
- * <p>The table, {@code ringfence_term_fence}, is in the connections' default schema. Its rows are
- * never deleted automatically.
+ * <p>The table, {@code ringfence_term_fence}, is in the connections' default schema. A fence that
+ * an earlier build has kept in a later schema of the search path stays there. Rows are never
+ * deleted automatically.
  */
 public final class TermFenceTable {
     private static final String TABLE = "ringfence_term_fence";
-    private static final String CURRENT = "SELECT term FROM ringfence_term_fence WHERE name = ?";
-    private static final String RAISE =
-            "UPDATE ringfence_term_fence SET term = ? WHERE name = ? AND term = ?";
+    private static final String CURRENT = "SELECT term FROM %s WHERE name = ?";
+    private static final String RAISE = "UPDATE %s SET term = ? WHERE name = ? AND term = ?";
 
     private final FenceTable table;
     private final String name;
@@ -50,8 +50,7 @@ public final class TermFenceTable {
     public static TermFenceTable open(DataSource database, String name) throws SQLException {
         String column = "term BIGINT NOT NULL CHECK (term >= 0)";
         FenceTable table = new FenceTable(database, TABLE, column, "0", SqlTimeouts.DEFAULT);
-        table.prepare(name);
-        return new TermFenceTable(table, name);
+        return new TermFenceTable(table.prepare(name), name);
     }
 
     /**
@@ -77,7 +76,8 @@ public final class TermFenceTable {
     }
 
     private Term current(Connection connection) throws SQLException {
-        try (PreparedStatement current = connection.prepareStatement(CURRENT)) {
+        try (PreparedStatement current =
+                connection.prepareStatement(CURRENT.formatted(table.table()))) {
             current.setQueryTimeout((int) table.timeouts().statement().toSeconds());
             current.setString(1, name);
             try (ResultSet row = current.executeQuery()) {
@@ -93,7 +93,8 @@ public final class TermFenceTable {
     }
 
     private boolean raise(Connection connection, Term from, Term to) throws SQLException {
-        try (PreparedStatement raise = connection.prepareStatement(RAISE)) {
+        try (PreparedStatement raise =
+                connection.prepareStatement(RAISE.formatted(table.table()))) {
             raise.setLong(1, to.value());
             raise.setString(2, name);
             raise.setLong(3, from.value());

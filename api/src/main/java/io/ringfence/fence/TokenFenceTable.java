@@ -34,18 +34,17 @@ import javax.sql.DataSource;
  * <p>{@code admit} fails after two such waits, and on a connection that is silent for 35 s. It
  * leaves the timeouts of the connection as they were, so set your own for the write.
  *
- * <p>The table, {@code ringfence_token_fence}, is in the connections' default schema. Its rows are
- * never deleted automatically.
+ * <p>The table, {@code ringfence_token_fence}, is in the connections' default schema. A fence that
+ * an earlier build has kept in a later schema of the search path stays there. Rows are never
+ * deleted automatically.
  */
 public final class TokenFenceTable {
     private static final String TABLE = "ringfence_token_fence";
     private static final String RAISE =
-            "UPDATE ringfence_token_fence SET epoch = ?, idx = ?"
-                    + " WHERE name = ? AND (epoch, idx) < (?, ?)";
+            "UPDATE %s SET epoch = ?, idx = ?" + " WHERE name = ? AND (epoch, idx) < (?, ?)";
 
     /** The share lock makes a newer token wait until this transaction has ended. */
-    private static final String HIGHEST =
-            "SELECT epoch, idx FROM ringfence_token_fence WHERE name = ? FOR SHARE";
+    private static final String HIGHEST = "SELECT epoch, idx FROM %s WHERE name = ? FOR SHARE";
 
     private final FenceTable table;
     private final String name;
@@ -65,8 +64,7 @@ public final class TokenFenceTable {
     public static TokenFenceTable open(DataSource database, String name) throws SQLException {
         String columns = "epoch BIGINT NOT NULL, idx BIGINT NOT NULL";
         FenceTable table = new FenceTable(database, TABLE, columns, "0, 0", SqlTimeouts.DEFAULT);
-        table.prepare(name);
-        return new TokenFenceTable(table, name);
+        return new TokenFenceTable(table.prepare(name), name);
     }
 
     /**
@@ -94,7 +92,8 @@ public final class TokenFenceTable {
     }
 
     private boolean raise(Connection connection, EntryId token) throws SQLException {
-        try (PreparedStatement raise = connection.prepareStatement(RAISE)) {
+        try (PreparedStatement raise =
+                connection.prepareStatement(RAISE.formatted(table.table()))) {
             raise.setLong(1, token.epoch().value());
             raise.setLong(2, token.index().value());
             raise.setString(3, name);
@@ -105,7 +104,8 @@ public final class TokenFenceTable {
     }
 
     private EntryId highest(Connection connection) throws SQLException {
-        try (PreparedStatement highest = connection.prepareStatement(HIGHEST)) {
+        try (PreparedStatement highest =
+                connection.prepareStatement(HIGHEST.formatted(table.table()))) {
             highest.setString(1, name);
             try (ResultSet row = highest.executeQuery()) {
                 if (row.next()) return EntryId.of(row.getLong(1), row.getLong(2));

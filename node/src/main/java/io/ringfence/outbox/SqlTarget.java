@@ -2,8 +2,10 @@ package io.ringfence.outbox;
 
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
+import io.ringfence.fence.internal.SearchPath.Owner;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.outbox.internal.HandlerTransaction;
+import io.ringfence.outbox.internal.PoolShare;
 import io.ringfence.outbox.internal.Position;
 import io.ringfence.outbox.internal.PositionedTarget;
 import io.ringfence.outbox.internal.Transactions;
@@ -39,22 +41,20 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
     private static final String OWNER = "/owner";
 
     private static final String READ =
-            "SELECT epoch, idx, position, time_millis FROM " + TABLE + " WHERE name = ?";
+            "SELECT epoch, idx, position, time_millis FROM %s WHERE name = ?";
     private static final String ADVANCE =
-            "UPDATE "
-                    + TABLE
-                    + " SET epoch = ?, idx = ?, position = ?, time_millis = ? WHERE name = ?";
+            "UPDATE %s SET epoch = ?, idx = ?, position = ?, time_millis = ? WHERE name = ?";
     private static final String CLAIM =
-            "INSERT INTO "
-                    + TABLE
-                    + " VALUES (?, ?, ?, 0, 0) ON CONFLICT (name) DO UPDATE SET epoch ="
+            "INSERT INTO %s VALUES (?, ?, ?, 0, 0) ON CONFLICT (name) DO UPDATE SET epoch ="
                     + " excluded.epoch, idx = excluded.idx";
 
     private final String outbox;
     private final DataSource target;
     private final Outbox.SqlBatchHandler<E> handler;
     private final Optional<Transactions> transactions;
-    private final Set<String> prepared = ConcurrentHashMap.newKeySet();
+
+    /** The qualified name of the table that has a row, if its last transaction has succeeded. */
+    private final Map<String, String> prepared = new ConcurrentHashMap<>();
 
     SqlTarget(String outbox, DataSource target, Outbox.SqlBatchHandler<E> handler) {
         this(outbox, target, handler, Optional.empty());
@@ -84,6 +84,7 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
                 new Attempt(
                         group,
                         nobody,
+                        false,
                         0,
                         0,
                         SqlTimeouts.DEFAULT.statement(),
@@ -94,20 +95,36 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
 
     @Override
     public Position write(Attempt attempt, List<Published<E>> events) throws SQLException {
+        return PoolShare.run(target, "outbox " + outbox, () -> inTurn(attempt, events));
+    }
+
+    private Position inTurn(Attempt attempt, List<Published<E>> events) throws SQLException {
         SqlTimeouts timeouts = new SqlTimeouts(attempt.statementTimeout());
-        FenceTable table = new FenceTable(target, TABLE, COLUMNS, "0, 0, 0, 0", timeouts);
         String row = attempt.group() + "/" + outbox;
+        FenceTable table = prepare(attempt, row, timeouts);
         RowLock lock =
                 new RowLock(table, row, row + attempt.owner(), attempt.epoch(), attempt.number());
-        // After a failure the row is created again: an operator may have deleted it.
-        if (!prepared.remove(row)) table.prepare(row);
         FenceTable.Work<Position> work = sql -> write(sql, lock, attempt, events);
         Position written =
                 transactions.isEmpty()
                         ? table.durably(work)
                         : transactions.get().run(timeouts, sql -> table.within(sql, work));
-        prepared.add(row);
+        prepared.put(row, table.table());
         return written;
+    }
+
+    /** After a failure the row is created again: an operator may have deleted it. */
+    private FenceTable prepare(Attempt attempt, String row, SqlTimeouts timeouts)
+            throws SQLException {
+        FenceTable table = new FenceTable(target, TABLE, COLUMNS, "0, 0, 0, 0", timeouts);
+        String known = prepared.remove(row);
+        if (known != null) return table.at(known);
+        return table.prepare(row, sql -> found -> whose(owner(sql, found, row), attempt));
+    }
+
+    private static Owner whose(Optional<UUID> owner, Attempt attempt) {
+        if (owner.equals(Optional.of(attempt.owner()))) return Owner.THIS;
+        return owner.isEmpty() || attempt.restored() ? Owner.UNKNOWN : Owner.OTHER;
     }
 
     Outbox.SqlBatchHandler<E> handler() {
@@ -120,26 +137,27 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
 
     private Position write(Connection sql, RowLock lock, Attempt attempt, List<Published<E>> events)
             throws SQLException {
+        String table = lock.table().table();
         String row = lock.row();
-        Position found = lock.acquire(sql, locking -> lock(locking, row));
-        Position next = attempt.resume().apply(found, retired(sql, attempt, found));
+        Position found = lock.acquire(sql, locking -> lock(locking, table, row));
+        Position next = attempt.resume().apply(found, retired(sql, table, attempt, found));
         List<Published<E>> fresh = after(next, row, events);
         if (!fresh.isEmpty()) {
             HandlerTransaction.run(sql, lent -> handler.handle(lent, fresh));
             Published<E> last = fresh.get(fresh.size() - 1);
             next = new Position(id(last), last.time().toEpochMilli(), next.owner());
         }
-        if (!next.equals(found)) advance(sql, row, next);
-        if (!next.owner().equals(found.owner())) claim(sql, row, next.owner().orElseThrow());
+        if (!next.equals(found)) advance(sql, table, row, next);
+        if (!next.owner().equals(found.owner())) claim(sql, table, row, next.owner().orElseThrow());
         return next;
     }
 
-    private Map<String, EventId> retired(Connection sql, Attempt attempt, Position own)
-            throws SQLException {
+    private Map<String, EventId> retired(
+            Connection sql, String table, Attempt attempt, Position own) throws SQLException {
         if (own.owner().equals(Optional.of(attempt.owner()))) return Map.of();
         Map<String, EventId> all = new TreeMap<>();
         for (String group : attempt.retired()) {
-            try (PreparedStatement read = sql.prepareStatement(READ)) {
+            try (PreparedStatement read = sql.prepareStatement(READ.formatted(table))) {
                 read.setString(1, group + "/" + outbox);
                 try (ResultSet found = read.executeQuery()) {
                     all.put(group, found.next() ? event(found) : EventId.ZERO);
@@ -173,19 +191,20 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         return new EventId(event.id(), event.position());
     }
 
-    private static Position lock(Connection sql, String row) throws SQLException {
-        try (PreparedStatement lock = sql.prepareStatement(READ + " FOR UPDATE")) {
+    private static Position lock(Connection sql, String table, String row) throws SQLException {
+        try (PreparedStatement lock = sql.prepareStatement(READ.formatted(table) + " FOR UPDATE")) {
             lock.setString(1, row);
             try (ResultSet found = lock.executeQuery()) {
                 if (!found.next()) throw deleted(row);
-                return new Position(event(found), found.getLong(4), owner(sql, row));
+                return new Position(event(found), found.getLong(4), owner(sql, table, row));
             }
         }
     }
 
     /** A statement of its own, which sees what the previous holder of the lock has committed. */
-    private static Optional<UUID> owner(Connection sql, String row) throws SQLException {
-        try (PreparedStatement read = sql.prepareStatement(READ)) {
+    private static Optional<UUID> owner(Connection sql, String table, String row)
+            throws SQLException {
+        try (PreparedStatement read = sql.prepareStatement(READ.formatted(table))) {
             read.setString(1, row + OWNER);
             try (ResultSet found = read.executeQuery()) {
                 if (!found.next()) return Optional.empty();
@@ -194,8 +213,9 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         }
     }
 
-    private static void advance(Connection sql, String row, Position to) throws SQLException {
-        try (PreparedStatement advance = sql.prepareStatement(ADVANCE)) {
+    private static void advance(Connection sql, String table, String row, Position to)
+            throws SQLException {
+        try (PreparedStatement advance = sql.prepareStatement(ADVANCE.formatted(table))) {
             advance.setLong(1, to.event().entry().epoch().value());
             advance.setLong(2, to.event().entry().index().value());
             advance.setInt(3, to.event().position());
@@ -205,8 +225,9 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         }
     }
 
-    private static void claim(Connection sql, String row, UUID owner) throws SQLException {
-        try (PreparedStatement claim = sql.prepareStatement(CLAIM)) {
+    private static void claim(Connection sql, String table, String row, UUID owner)
+            throws SQLException {
+        try (PreparedStatement claim = sql.prepareStatement(CLAIM.formatted(table))) {
             claim.setString(1, row + OWNER);
             claim.setLong(2, owner.getMostSignificantBits());
             claim.setLong(3, owner.getLeastSignificantBits());

@@ -50,7 +50,7 @@ class TermFenceTableTest {
     }
 
     private List<String> rows() throws SQLException {
-        return SharedServer.rows(database, "SELECT * FROM ringfence_term_fence ORDER BY name");
+        return SharedServer.rows(database, "SELECT name, term FROM ringfence_term_fence ORDER BY name");
     }
 
     @Test

@@ -544,6 +544,7 @@ class StarterTest {
                         new PositionedTarget.Attempt(
                                 group,
                                 new UUID(0, 0),
+                                false,
                                 0,
                                 0,
                                 SqlTimeouts.DEFAULT.statement(),

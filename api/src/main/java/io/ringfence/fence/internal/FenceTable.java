@@ -2,14 +2,14 @@ package io.ringfence.fence.internal;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 
 /**
- * A PostgreSQL table with a row for each fence, in the connections' default schema.
+ * A PostgreSQL table with a row for each fence.
  *
+ * @param table qualified once {@link #prepare} has found it
  * @param columns the definitions of the columns other than the name
  * @param first the values of these columns for a new fence
  */
@@ -30,28 +30,43 @@ public record FenceTable(
         T on(Connection connection) throws SQLException;
     }
 
-    /** Creates the table and the fence's row, if they do not exist. */
-    public void prepare(String name) throws SQLException {
+    /** Like the other method, for a fence, whose row does not say whose it is. */
+    public FenceTable prepare(String name) throws SQLException {
+        return prepare(name, sql -> any -> SearchPath.Owner.UNKNOWN);
+    }
+
+    /** Creates the table and the row, if they do not exist. Returns the table that has the row. */
+    public FenceTable prepare(String name, Work<SearchPath.Rows> rows) throws SQLException {
         if (name.isEmpty() || name.length() > NAME_MAX) {
             throw new IllegalArgumentException(
                     "a fence's name must be 1 to 255 characters long, but its length was "
                             + name.length());
         }
-        durably(connection -> prepare(connection, name));
+        return durably(
+                sql -> {
+                    SearchPath path = SearchPath.of(sql, table);
+                    FenceTable found = at(path.locate(sql, name, rows.on(sql)));
+                    if (!path.found().contains(found.table)) found.create(sql);
+                    found.insert(sql, name);
+                    return found;
+                });
     }
 
-    private boolean prepare(Connection connection, String name) throws SQLException {
+    /** The same table, by its qualified name. */
+    public FenceTable at(String qualified) {
+        return new FenceTable(database, qualified, columns, first, timeouts);
+    }
+
+    private void create(Connection connection) throws SQLException {
+        SearchPath.lockSchema(connection, LOCK);
         try (Statement statement = connection.createStatement()) {
-            if (!exists(statement)) {
-                statement.execute("SELECT pg_advisory_xact_lock(" + LOCK + ")");
-                statement.execute(
-                        "CREATE TABLE IF NOT EXISTS "
-                                + table
-                                + " (name VARCHAR(255) PRIMARY KEY, "
-                                + columns
-                                + ")");
-            }
+            statement.execute(
+                    "CREATE TABLE IF NOT EXISTS %s (name VARCHAR(255) PRIMARY KEY, %s, %s)"
+                            .formatted(table, columns, SearchPath.CREATOR));
         }
+    }
+
+    private void insert(Connection connection, String name) throws SQLException {
         // ON CONFLICT alone would wait for a transaction that is updating the row.
         String insert =
                 ("INSERT INTO %s SELECT ?, %s WHERE NOT EXISTS (SELECT FROM %s WHERE name = ?)"
@@ -60,15 +75,7 @@ public record FenceTable(
         try (PreparedStatement row = connection.prepareStatement(insert)) {
             row.setString(1, name);
             row.setString(2, name);
-            return row.executeUpdate() > 0;
-        }
-    }
-
-    private boolean exists(Statement statement) throws SQLException {
-        String query = "SELECT to_regclass('" + table + "') IS NOT NULL";
-        try (ResultSet row = statement.executeQuery(query)) {
-            row.next();
-            return row.getBoolean(1);
+            row.executeUpdate();
         }
     }
 

@@ -14,11 +14,26 @@ public final class OpenConnections {
             ThreadLocal.withInitial(OpenConnections::new);
 
     private final List<Use> open = new ArrayList<>();
+    private final List<Runnable> afterAbort = new ArrayList<>();
     private boolean aborted;
 
     /** From now on this instance tracks the connections of the calling thread. */
     public void trackThisThread() {
         OF_THREAD.set(this);
+    }
+
+    public static OpenConnections ofThisThread() {
+        return OF_THREAD.get();
+    }
+
+    /** Runs that after an abort, unless it is forgotten before. */
+    public synchronized void onAbort(Runnable action) {
+        if (aborted) action.run();
+        else afterAbort.add(action);
+    }
+
+    public synchronized void forget(Runnable action) {
+        afterAbort.remove(action);
     }
 
     /** Until it is closed, its connection has a network timeout, and can be aborted. */
@@ -72,6 +87,8 @@ public final class OpenConnections {
             for (Use each : open) each.connection.abort(Runnable::run);
         } catch (SQLException e) {
             throw new IllegalStateException("the connection could not be aborted", e);
+        } finally {
+            afterAbort.forEach(Runnable::run);
         }
     }
 }

@@ -129,7 +129,8 @@ public record RowLock(FenceTable table, String row, String contenders, long majo
     /** The first of four consecutive keys. Tables of the same name in two schemas differ. */
     private String key() {
         int hash = UUID.nameUUIDFromBytes(contenders.getBytes(UTF_8)).hashCode() >>> 3;
-        return "((" + hash + " + '" + table.table() + "'::regclass::oid::bigint) % 536870912 * 4)";
+        String name = table.table().replace("\\", "\\\\").replace("'", "''");
+        return "((" + hash + " + E'" + name + "'::regclass::oid::bigint) % 536870912 * 4)";
     }
 
     private String rank() {

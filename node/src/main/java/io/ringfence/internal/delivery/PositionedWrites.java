@@ -66,6 +66,7 @@ final class PositionedWrites<E> {
                 new PositionedTarget.Attempt(
                         shared.group(),
                         check.owner(),
+                        !founding.origin().equals(EntryId.ZERO),
                         token.epoch().value(),
                         shared.effects().nextAttempt(),
                         statementTimeout,

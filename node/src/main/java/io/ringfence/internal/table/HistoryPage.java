@@ -50,7 +50,8 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
             FROM ((SELECT * FROM %1$s WHERE key = ? AND id <= ? ORDER BY id DESC LIMIT %3$s)
                   UNION ALL
                   (SELECT * FROM %1$s WHERE key IS NULL AND id <= ?
-                     AND concat(metadata ->> 'partition', '/', metadata ->> 'partitions') = ANY (?)
+                     AND concat(metadata ->> 'partition', '/', metadata ->> 'partitions') =
+                       ANY (?::text[])
                    ORDER BY key DESC, id DESC LIMIT %3$s)
                   ORDER BY id DESC LIMIT %3$s) AS page
             ORDER BY id DESC
@@ -67,7 +68,7 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
             TableDefinition<?> table, String id, long from, int rowsMax, Duration within) {
         try {
             return TablePositions.transactions(table, new SqlTimeouts(within))
-                    .durably(sql -> read(sql, table, id, from, rowsMax));
+                    .durably(sql -> read(sql, table.located(sql), id, from, rowsMax));
         } catch (SQLException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }

@@ -41,7 +41,8 @@ final class HistoryRows {
             SELECT key, entry, time::timestamptz, command, timer, metadata::jsonb, events::jsonb,
               rejection, before::jsonb, after::jsonb, gap::boolean,
               before_revision::integer, after_revision::integer
-            FROM unnest(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) WITH ORDINALITY AS n
+            FROM unnest(?::text[], ?::text[], ?::text[], ?::text[], ?::text[], ?::text[], ?::text[],
+              ?::text[], ?::text[], ?::text[], ?::text[], ?::text[], ?::text[]) WITH ORDINALITY AS n
               (key, entry, time, command, timer, metadata, events, rejection, before, after, gap,
                before_revision, after_revision, i)
             ORDER BY i
@@ -73,7 +74,7 @@ final class HistoryRows {
     }
 
     boolean exists(Connection sql) throws SQLException {
-        return Sql.exists(sql, table.name() + TableDefinition.HISTORY);
+        return Sql.exists(sql, table.decisions());
     }
 
     boolean isEmpty(Connection sql) throws SQLException {
@@ -98,6 +99,7 @@ final class HistoryRows {
     /** Takes rows that the methods below have made. */
     void insert(Connection sql, List<String[]> rows) throws SQLException {
         if (rows.isEmpty()) return;
+        HistoryOrder.keep(sql, table.decisions());
         Sql.update(sql, INSERT.formatted(table.decisions()), Sql.columns(rows));
     }
 

@@ -7,7 +7,10 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs prepared statements. A parameter that is a {@code String[]} is an array of text. */
+/**
+ * Runs prepared statements. A parameter that is a {@code String[]} is written {@code ?::text[]},
+ * because the driver sends no types with {@code preferQueryMode=simple}.
+ */
 final class Sql {
     /** Reads the current row. */
     interface Row<T> {
@@ -35,15 +38,18 @@ final class Sql {
         }
     }
 
-    /** Reads the catalog with this statement's snapshot, which a cached lookup might not. */
+    /**
+     * Takes a qualified name. Reads the catalog with this statement's snapshot, which a cached
+     * lookup might not.
+     */
     static boolean exists(Connection sql, String table) throws SQLException {
         String query =
-                "SELECT FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE relname = ?"
-                        + " AND nspname = ANY (current_schemas(false))";
+                "SELECT FROM parse_ident(?) AS given, pg_class JOIN pg_namespace n ON n.oid ="
+                    + " relnamespace WHERE nspname = given[1]::name AND relname = given[2]::name";
         return !query(sql, row -> true, query, table).isEmpty();
     }
 
-    /** Takes a quoted name. False also without the table. */
+    /** Takes a qualified name. False also without the table. */
     static boolean hasColumn(Connection sql, String table, String column) throws SQLException {
         String query = "SELECT FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = ?";
         return !query(sql, row -> true, query, table, column).isEmpty();

@@ -15,6 +15,7 @@ import javax.sql.DataSource;
  *
  * @param name valid as an identifier in SQL, once it is quoted
  * @param history the retention
+ * @param names null until the table is located in its database
  */
 public record TableDefinition<S>(
         String name,
@@ -22,13 +23,33 @@ public record TableDefinition<S>(
         DataSource database,
         Optional<Duration> history,
         Optional<RowHandler<S>> handler,
-        Optional<Transactions> transactions) {
+        Optional<Transactions> transactions,
+        TableNames names) {
     /** Follows the table's name in that of its history. */
     public static final String HISTORY = "_history";
 
     /** See {@code StateTable.Handler}. */
     public interface RowHandler<S> {
         void handle(Connection sql, String key, Optional<S> state) throws SQLException;
+    }
+
+    public TableDefinition(
+            String name,
+            Class<? extends Entity<S, ?, ?, ?>> type,
+            DataSource database,
+            Optional<Duration> history,
+            Optional<RowHandler<S>> handler,
+            Optional<Transactions> transactions) {
+        this(name, type, database, history, handler, transactions, null);
+    }
+
+    TableDefinition<S> at(TableNames found) {
+        return new TableDefinition<>(name, type, database, history, handler, transactions, found);
+    }
+
+    /** The table as a reader finds it. */
+    TableDefinition<S> located(Connection sql) throws SQLException {
+        return at(TableNames.of(sql, name));
     }
 
     public TableDefinition<S> withHistory(Duration retention) {
@@ -61,12 +82,17 @@ public record TableDefinition<S>(
     }
 
     /** The table of states, for a statement. */
-    public String states() {
-        return '"' + name + '"';
+    String states() {
+        return names.states();
     }
 
     /** The table of decisions, for a statement. */
-    public String decisions() {
-        return '"' + name + HISTORY + '"';
+    String decisions() {
+        return names.decisions();
+    }
+
+    /** The table of positions, for a statement. */
+    String positions() {
+        return names.positions();
     }
 }

@@ -33,22 +33,24 @@ public final class TableErasure {
             """
             SELECT DISTINCT table_name, kind FROM %1$s WHERE position ->> 'owner' IN
               (SELECT position ->> 'owner' FROM %1$s WHERE table_name = ?)
-            """
-                    .formatted(TablePositions.TABLE);
+            """;
 
     /** Only the position of a refill names a key. */
     private static final String SAMPLED_REFILLS =
-            "SELECT FROM pg_stats s WHERE tablename = ? AND s::text LIKE '%sweeps%'";
+            "SELECT FROM pg_stats s WHERE format('%I.%I', schemaname, tablename) = ?"
+                    + " AND s::text LIKE '%sweeps%'";
 
     private record Sibling(String name, String kind) {}
 
-    private final TableDefinition<?> table;
     private final String kind;
     private final Set<String> ids;
     private final TablePositions database;
     private final Set<String> remaining = new LinkedHashSet<>();
     private final Set<String> changed = new LinkedHashSet<>();
     private long historyRows;
+
+    /** Located anew in each attempt. */
+    private TableDefinition<?> table;
 
     /**
      * @param ids of all kinds
@@ -68,6 +70,7 @@ public final class TableErasure {
      */
     public List<String> attempt(List<EntryId> purged, List<String> followed) {
         try {
+            table = database.inTransaction(table::located);
             if (!database.inTransaction(sql -> hasPassed(sql, purged))) {
                 return List.of("the table " + table.name() + " to catch up");
             }
@@ -93,28 +96,28 @@ public final class TableErasure {
 
     /** An earlier release may have had a history, so this ignores the table's options. */
     private void erase() throws SQLException {
-        if (database.inTransaction(sql -> hasRows(sql, table.name(), kind))) {
+        if (database.inTransaction(sql -> hasRows(sql, table.states(), kind))) {
             remaining.add(
                     ("the table %s has a row with one of the keys. Unless a command has created the"
                                     + " entity again, delete the row")
                             .formatted(table.name()));
         }
-        resample(table.name());
+        resample(table.states(), table.name());
         String history = table.name() + TableDefinition.HISTORY;
-        if (database.inTransaction(sql -> isHistory(sql, history))) {
-            String delete = "DELETE FROM " + table.decisions() + " WHERE key = ANY (?)";
+        if (database.inTransaction(sql -> isHistory(sql, table.decisions()))) {
+            String delete = "DELETE FROM " + table.decisions() + " WHERE key = ANY (?::text[])";
             historyRows +=
                     database.inTransaction(sql -> Sql.update(sql, delete, (Object) keysOf(kind)));
-            resample(history);
+            resample(table.decisions(), history);
         }
-        if (database.inTransaction(sql -> finds(sql, SAMPLED_REFILLS, TablePositions.TABLE))) {
-            resample(TablePositions.TABLE);
+        if (database.inTransaction(sql -> finds(sql, SAMPLED_REFILLS, table.positions()))) {
+            resample(table.positions(), TablePositions.TABLE);
         }
         changed.add(TablePositions.TABLE);
     }
 
-    private void resample(String name) throws SQLException {
-        database.inTransaction(sql -> PlannerStatistics.resample(sql, quoted(name), ""))
+    private void resample(String qualified, String name) throws SQLException {
+        database.inTransaction(sql -> PlannerStatistics.resample(sql, qualified, ""))
                 .ifPresent(remaining::add);
         changed.add(name);
     }
@@ -123,14 +126,18 @@ public final class TableErasure {
     private List<String> abandoned(Connection sql, List<String> followed) throws SQLException {
         List<String> sentences = new ArrayList<>();
         Sql.Row<Sibling> reader = row -> new Sibling(row.getString(1), row.getString(2));
-        for (Sibling each : Sql.query(sql, reader, SIBLINGS, table.name())) {
+        String query = SIBLINGS.formatted(table.positions());
+        for (Sibling each : Sql.query(sql, reader, query, table.name())) {
             if (followed.contains(each.name())) continue;
-            String history = each.name() + TableDefinition.HISTORY;
+            TableNames found = TableNames.of(sql, each.name());
             List<String> names = new ArrayList<>();
-            if (Sql.exists(sql, each.name())) names.add(each.name());
-            if (isHistory(sql, history)) names.add(history);
+            if (Sql.exists(sql, found.states()) && hasRows(sql, found.states(), each.kind())) {
+                names.add(each.name());
+            }
+            if (isHistory(sql, found.decisions()) && hasRows(sql, found.decisions(), each.kind())) {
+                names.add(each.name() + TableDefinition.HISTORY);
+            }
             for (String name : names) {
-                if (!hasRows(sql, name, each.kind())) continue;
                 sentences.add(
                         ("the table %s has rows with these keys, and no node writes it. Drop it, or"
                                         + " add it to the nodes again")
@@ -151,21 +158,17 @@ public final class TableErasure {
     private boolean hasRows(Connection sql, String name, String ofKind) throws SQLException {
         return finds(
                 sql,
-                "SELECT FROM " + quoted(name) + " WHERE key = ANY (?) LIMIT 1",
+                "SELECT FROM " + name + " WHERE key = ANY (?::text[]) LIMIT 1",
                 keysOf(ofKind));
     }
 
     private static boolean isHistory(Connection sql, String name) throws SQLException {
-        return finds(sql, IS_HISTORY, quoted(name));
+        return finds(sql, IS_HISTORY, name);
     }
 
     private static boolean finds(Connection sql, String query, Object parameter)
             throws SQLException {
         return !Sql.query(sql, row -> true, query, parameter).isEmpty();
-    }
-
-    private static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
     }
 
     /** How many rows of the history were deleted. */

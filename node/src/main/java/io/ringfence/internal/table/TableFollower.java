@@ -65,10 +65,13 @@ final class TableFollower<S> {
     private final LeaderTask.Leadership leadership;
     private final Consumer<TablePosition> written;
     private final PartitionReader reader;
-    private final TablePositions positions;
-    private final TableRows<S> rows;
     private final HandlerCalls calls;
     private final DeliveryRun run;
+
+    /** For the schemas in which the table was found when the position was read. */
+    private TablePositions positions;
+
+    private TableRows<S> rows;
 
     /** What the database has; null if it has to be read. */
     private TablePosition position;
@@ -106,7 +109,6 @@ final class TableFollower<S> {
         this.reader = new PartitionReader(shared, partition, kind.name());
         SqlTimeouts timeouts = new SqlTimeouts(shared.groupSettings().statementTimeout());
         this.positions = new TablePositions(table, kind.name(), partition.number(), timeouts);
-        this.rows = new TableRows<>(table, kind);
         this.calls = new HandlerCalls(shared, name);
         this.run = new DeliveryRun(shared, requester, CONFIRM_TIMEOUT);
     }
@@ -141,14 +143,7 @@ final class TableFollower<S> {
         format = new RowFormat<>(table, kind, shared.types().release(), reader.shape(token));
         var writer = release.writer(format.layout());
         TableClaim claim = reader.claim(token, writer, history, effects.isAccepted(name));
-        Optional<TablePosition> stored =
-                call(
-                        "its position",
-                        sql -> {
-                            positions.create(sql, rows);
-                            positions.prepare(sql, claim, rows);
-                            return lock(sql, claim.owner());
-                        });
+        Optional<TablePosition> stored = locate(claim);
         if (stored.isEmpty()) return;
         TablePosition found = stored.get();
         if (!claim.mayTake(found) || (found.owner() != null && !reader.isOwn(token, found))) {
@@ -171,6 +166,21 @@ final class TableFollower<S> {
         advanced(next);
         // A handler's failure stays in the status until a batch is written.
         if (effects.isAccepted(name) || isIdle()) succeeded();
+    }
+
+    private Optional<TablePosition> locate(TableClaim claim)
+            throws ExecutionException, InterruptedException {
+        TablePositions former = positions;
+        TableDefinition<S> located = table.at(call("its schema", sql -> former.locate(sql, claim)));
+        positions = former.of(located);
+        rows = new TableRows<>(located, kind);
+        return call(
+                "its position",
+                sql -> {
+                    positions.create(sql, rows);
+                    positions.prepare(sql, claim, rows);
+                    return lock(sql, claim.owner());
+                });
     }
 
     private void markGap(Connection sql, TableClaim.Resumed resumed) throws SQLException {

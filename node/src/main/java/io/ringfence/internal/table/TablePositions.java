@@ -8,7 +8,9 @@ import io.ringfence.api.internal.client.Deadline;
 import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
+import io.ringfence.fence.internal.SearchPath;
 import io.ringfence.fence.internal.SqlTimeouts;
+import io.ringfence.outbox.internal.PoolShare;
 import io.ringfence.protocol.EntryId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,7 +24,8 @@ public final class TablePositions {
     static final String TABLE = "ringfence_table_position";
     private static final String COLUMNS =
             "name text PRIMARY KEY, table_name text NOT NULL, kind text NOT NULL, position jsonb"
-                    + " NOT NULL";
+                    + " NOT NULL, "
+                    + SearchPath.CREATOR;
     private static final String UNDEFINED_TABLE = "42P01";
 
     /** "statetab" as a number. Only one transaction at a time creates tables or positions. */
@@ -34,26 +37,65 @@ public final class TablePositions {
 
     private final TableDefinition<?> table;
     private final String kind;
+    private final int partition;
     private final String row;
     private final FenceTable transactions;
 
     TablePositions(TableDefinition<?> table, String kind, int partition, SqlTimeouts timeouts) {
         this.table = table;
         this.kind = kind;
+        this.partition = partition;
         this.row = row(table, partition);
         this.transactions = transactions(table, timeouts);
     }
 
     static FenceTable transactions(TableDefinition<?> table, SqlTimeouts timeouts) {
-        return new FenceTable(table.database(), TABLE, COLUMNS, "", timeouts);
+        String name = table.names() == null ? TABLE : table.positions();
+        return new FenceTable(table.database(), name, COLUMNS, "", timeouts);
     }
 
     private static String row(TableDefinition<?> table, int partition) {
-        return table.name() + "/" + partition;
+        return row(table.name(), partition);
+    }
+
+    static String row(String table, int partition) {
+        return table + "/" + partition;
+    }
+
+    /** The same positions, of a table that is located. */
+    TablePositions of(TableDefinition<?> located) {
+        return new TablePositions(located, kind, partition, transactions.timeouts());
+    }
+
+    /** Refuses a database in which some state would stop the table. */
+    TableNames locate(Connection sql, TableClaim claim) throws SQLException {
+        String encoding =
+                Sql.query(sql, found -> found.getString(1), "SHOW server_encoding").get(0);
+        if (!encoding.equals("UTF8")) {
+            throw new SQLException(
+                    ("the database has the encoding %s, which cannot store all text. Give the table"
+                                    + " another database: CREATE DATABASE reports ENCODING 'UTF8'"
+                                    + " TEMPLATE template0")
+                            .formatted(encoding));
+        }
+        TableNames found = TableNames.of(sql, table.name(), claim);
+        if (table.names() == null || found.equals(table.names())) return found;
+        // Positions that were deleted to force a refill no longer show whose the table is.
+        boolean deleted = isUnused(sql, found.positions()) && isUnused(sql, table.positions());
+        return deleted && Sql.exists(sql, table.states()) ? table.names() : found;
+    }
+
+    private boolean isUnused(Connection sql, String positions) throws SQLException {
+        return !Sql.exists(sql, positions)
+                || TableNames.owners(sql, positions, table.name()).isEmpty();
     }
 
     /** Runs the work in a transaction, which is a framework's if the table has one. */
     <T> T inTransaction(FenceTable.Work<T> work) throws SQLException {
+        return PoolShare.run(table.database(), "table " + table.name(), () -> inTurn(work));
+    }
+
+    private <T> T inTurn(FenceTable.Work<T> work) throws SQLException {
         if (table.transactions().isEmpty()) return transactions.durably(work);
         return table.transactions()
                 .get()
@@ -62,17 +104,17 @@ public final class TablePositions {
 
     /** Creates the missing tables. A table of states that is new has no positions. */
     void create(Connection sql, TableRows<?> rows) throws SQLException {
-        if (Sql.exists(sql, TABLE) && rows.exist(sql)) return;
+        if (Sql.exists(sql, table.positions()) && rows.exist(sql)) return;
         serialize(sql);
-        if (!Sql.exists(sql, TABLE)) {
-            Sql.update(sql, "CREATE TABLE " + TABLE + " (" + COLUMNS + ")");
+        if (!Sql.exists(sql, table.positions())) {
+            Sql.update(sql, "CREATE TABLE " + table.positions() + " (" + COLUMNS + ")");
         }
         if (rows.createStates(sql)) deleteAll(sql);
         if (rows.createHistory(sql)) {
             Sql.update(
                     sql,
                     "UPDATE "
-                            + TABLE
+                            + table.positions()
                             + " SET position = position || '{\"history\":false}' WHERE table_name ="
                             + " ?",
                     table.name());
@@ -80,11 +122,11 @@ public final class TablePositions {
     }
 
     private static void serialize(Connection sql) throws SQLException {
-        Sql.query(sql, found -> true, "SELECT pg_advisory_xact_lock(?)", LOCK);
+        SearchPath.lockSchema(sql, LOCK);
     }
 
     private void deleteAll(Connection sql) throws SQLException {
-        Sql.update(sql, "DELETE FROM " + TABLE + " WHERE table_name = ?", table.name());
+        Sql.update(sql, "DELETE FROM " + table.positions() + " WHERE table_name = ?", table.name());
     }
 
     /**
@@ -95,12 +137,12 @@ public final class TablePositions {
     Optional<TablePosition> lock(Connection sql, String owner, long epoch, long attempt)
             throws SQLException {
         return new RowLock(transactions, row, row + owner, epoch, attempt)
-                .acquire(sql, locking -> read(locking, "name = ? FOR UPDATE", row)).stream()
+                .acquire(sql, locking -> read(locking, table, "name = ? FOR UPDATE", row)).stream()
                         .findAny();
     }
 
     Optional<TablePosition> current(Connection sql) throws SQLException {
-        return read(sql, "name = ?", row).stream().findAny();
+        return read(sql, table, "name = ?", row).stream().findAny();
     }
 
     /**
@@ -111,7 +153,7 @@ public final class TablePositions {
         if (fitting(sql, claim).isPresent()) return;
         serialize(sql);
         if (fitting(sql, claim).isPresent()) return;
-        List<TablePosition> all = read(sql, "table_name = ? ORDER BY name", table.name());
+        List<TablePosition> all = read(sql, table, "table_name = ? ORDER BY name", table.name());
         TablePosition first;
         if (all.isEmpty()) {
             first = claim.first(rows.isEmpty(sql));
@@ -128,7 +170,7 @@ public final class TablePositions {
     }
 
     private Optional<TablePosition> fitting(Connection sql, TableClaim claim) throws SQLException {
-        return read(sql, "name = ?", row).stream()
+        return read(sql, table, "name = ?", row).stream()
                 .filter(found -> found.partitions() == claim.partitions())
                 .findAny();
     }
@@ -141,7 +183,7 @@ public final class TablePositions {
         Sql.update(
                 sql,
                 "INSERT INTO "
-                        + TABLE
+                        + table.positions()
                         + " VALUES (?, ?, ?, ?::jsonb) ON CONFLICT (name) DO UPDATE SET kind ="
                         + " excluded.kind, position = excluded.position",
                 name,
@@ -150,9 +192,10 @@ public final class TablePositions {
                 JSON.valueToTree(position).toString());
     }
 
-    private static List<TablePosition> read(Connection sql, String where, String value)
+    private static List<TablePosition> read(
+            Connection sql, TableDefinition<?> table, String where, String value)
             throws SQLException {
-        String query = "SELECT position FROM " + TABLE + " WHERE " + where;
+        String query = "SELECT position FROM " + table.positions() + " WHERE " + where;
         return Sql.query(sql, found -> parse(found.getString(1)), query, value);
     }
 
@@ -167,10 +210,10 @@ public final class TablePositions {
     /** The last entry that the table has of that entity's partition, if it has a position. */
     static Optional<EntryId> reached(Connection sql, TableDefinition<?> table, String id)
             throws SQLException {
-        List<TablePosition> first = read(sql, "name = ?", row(table, 0));
+        List<TablePosition> first = read(sql, table, "name = ?", row(table, 0));
         if (first.isEmpty()) return Optional.empty();
         String own = row(table, Partition.of(id, first.get(0).partitions()));
-        return read(sql, "name = ?", own).stream().map(TablePosition::entry).findAny();
+        return read(sql, table, "name = ?", own).stream().map(TablePosition::entry).findAny();
     }
 
     /** See {@code StateTable.await}. */
@@ -190,7 +233,7 @@ public final class TablePositions {
             throws SQLException {
         try {
             return transactions(table, new SqlTimeouts(end.left().plusSeconds(1)))
-                    .reading(sql -> has(sql, table, key, at));
+                    .reading(sql -> has(sql, table.located(sql), key, at));
         } catch (SQLException e) {
             // The first transaction of a new table may not have committed yet.
             if (UNDEFINED_TABLE.equals(e.getSQLState())) return false;
@@ -209,7 +252,8 @@ public final class TablePositions {
                             ? Optional.of(position)
                             : Optional.empty();
                 };
-        String query = "SELECT name, kind, position FROM " + TABLE + " WHERE table_name = ?";
+        String query =
+                "SELECT name, kind, position FROM " + table.positions() + " WHERE table_name = ?";
         Optional<TablePosition> passed =
                 Sql.query(sql, ofTheKey, query, table.name()).stream()
                         .flatMap(Optional::stream)

@@ -39,7 +39,8 @@ final class TableRows<S> {
             """
             INSERT INTO %s (key, state, revision, unreadable, changed_at)
             SELECT key, state::jsonb, revision::integer, unreadable, at::timestamptz
-            FROM unnest(?, ?, ?, ?, ?) AS n (key, state, revision, unreadable, at)
+            FROM unnest(?::text[], ?::text[], ?::text[], ?::text[], ?::text[])
+              AS n (key, state, revision, unreadable, at)
             ON CONFLICT (key) DO UPDATE
             SET state = excluded.state, unreadable = excluded.unreadable,
               revision = excluded.revision, changed_at = excluded.changed_at
@@ -53,7 +54,8 @@ final class TableRows<S> {
             """
             INSERT INTO %1$s AS t (key, state, revision, unreadable)
             SELECT key, state::jsonb, revision::integer, unreadable
-            FROM unnest(?, ?, ?, ?) AS n (key, state, revision, unreadable)
+            FROM unnest(?::text[], ?::text[], ?::text[], ?::text[])
+              AS n (key, state, revision, unreadable)
             WHERE (SELECT o.state::text = n.state::jsonb::text AND o.revision = n.revision::integer
                      AND o.unreadable IS NOT DISTINCT FROM n.unreadable
                    FROM %1$s o WHERE o.key = n.key) IS NOT TRUE
@@ -97,12 +99,12 @@ final class TableRows<S> {
     }
 
     boolean exist(Connection sql) throws SQLException {
-        return Sql.exists(sql, table.name()) && (!hasHistory() || history.exists(sql));
+        return Sql.exists(sql, table.states()) && (!hasHistory() || history.exists(sql));
     }
 
     /** Returns false if the table exists. */
     boolean createStates(Connection sql) throws SQLException {
-        if (Sql.exists(sql, table.name())) return false;
+        if (Sql.exists(sql, table.states())) return false;
         Sql.update(sql, CREATE.formatted(table.states()));
         return true;
     }
@@ -261,7 +263,9 @@ final class TableRows<S> {
         Map<String, Known> known = new HashMap<>();
         if (keys.isEmpty()) return known;
         String query =
-                "SELECT key, state, revision, " + CHANGED_MILLIS + " FROM %s WHERE key = ANY (?)";
+                "SELECT key, state, revision, "
+                        + CHANGED_MILLIS
+                        + " FROM %s WHERE key = ANY (?::text[])";
         Sql.Row<Map.Entry<String, Known>> reader =
                 row ->
                         Map.entry(
@@ -301,7 +305,7 @@ final class TableRows<S> {
     private Map<String, State> delete(Connection sql, List<String> keys, boolean withStates)
             throws SQLException {
         if (keys.isEmpty()) return Map.of();
-        String command = "DELETE FROM %s WHERE key = ANY (?) RETURNING key, %s";
+        String command = "DELETE FROM %s WHERE key = ANY (?::text[]) RETURNING key, %s";
         return returned(
                 sql,
                 command.formatted(table.states(), withStates ? "state, revision" : "NULL, NULL"),

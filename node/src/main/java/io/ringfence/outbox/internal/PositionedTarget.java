@@ -21,6 +21,7 @@ public interface PositionedTarget<P> {
      * One transaction.
      *
      * @param owner differs between groups of the same name, and after a restore
+     * @param restored whether the group had another owner before
      * @param epoch with {@code number}, higher for each later attempt of the same owner
      * @param retired other groups, whose positions are read while this one has another owner
      * @param resume gets the stored position and those others, and returns the one to continue
@@ -29,6 +30,7 @@ public interface PositionedTarget<P> {
     record Attempt(
             String group,
             UUID owner,
+            boolean restored,
             long epoch,
             long number,
             Duration statementTimeout,
