@@ -272,6 +272,18 @@ tests:
         exp_samples:
           - {labels: '{group="g", replica="r1", severity="ticket"}', value: 1}
 
+  - name: a damaged segment waits for its repair; one that is repaired at once is no fault
+    interval: 1m
+    input_series:
+      - {series: 'ringfence_segments_damaged{group="g", replica="r1"}', values: 0 1 0x7 2x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: RingfenceSegmentsDamaged, exp_alerts: []}
+    promql_expr_test:
+      - eval_time: 16m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceSegmentsDamaged", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g", replica="r1", severity="ticket"}', value: 1}
+
   - name: a replica takes no snapshots; a very busy one, and one that skips them, are no fault
     interval: 1m
     input_series:

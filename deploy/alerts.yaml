@@ -152,6 +152,16 @@ groups:
             the cause that ./ringfence status shows, and run ./ringfence snapshot.
           manual: docs/operate/backup-and-recovery.md#a-snapshot-fails
 
+      - alert: RingfenceSegmentsDamaged
+        expr: ringfence_segments_damaged > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            Segments of {{ $labels.group }} are damaged on {{ $labels.replica }}, and no other replica has delivered
+            them. Start the nodes that are down, and replace no other disk.
+          manual: docs/operate/backup-and-recovery.md#damaged-data
+
       # A large state skips many snapshots, but takes one before its log has three quarters of its limit.
       - alert: RingfenceNoSnapshots
         expr: |
