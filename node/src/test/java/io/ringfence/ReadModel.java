@@ -34,6 +34,15 @@ public final class ReadModel implements AutoCloseable {
         return source;
     }
 
+    /** Connects with those parameters of a URL, such as {@code currentSchema=east}. */
+    public PGSimpleDataSource source(String parameters) {
+        PGSimpleDataSource other = new PGSimpleDataSource();
+        other.setUrl(postgres.database().jdbcUrl() + "?" + parameters);
+        other.setUser(source.getUser());
+        other.setPassword(source.getPassword());
+        return other;
+    }
+
     int port() {
         return source.getPortNumbers()[0];
     }

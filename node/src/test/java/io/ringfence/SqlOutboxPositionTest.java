@@ -6,13 +6,24 @@ import static io.ringfence.TestMember.done;
 import static io.ringfence.TestNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.ringfence.outbox.Outbox;
 import io.ringfence.outbox.Published;
 import io.ringfence.protocol.EntryId;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -27,6 +38,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Tag("ci")
 class SqlOutboxPositionTest {
     private static final String OUT = "out";
+    private static final String EAST = "currentSchema=east,public";
+    private static final String WEST = "currentSchema=%22West's%22,public&preferQueryMode=simple";
 
     @TempDir private static Path data;
     private static ReadModel model;
@@ -42,7 +55,13 @@ class SqlOutboxPositionTest {
 
     @BeforeEach
     void start() {
-        model.execute("TRUNCATE events; DROP TABLE IF EXISTS ringfence_outbox_position");
+        model.execute(
+                """
+                TRUNCATE events; DROP TABLE IF EXISTS ringfence_outbox_position;
+                DROP SCHEMA IF EXISTS east, "West's" CASCADE;
+                CREATE SCHEMA east CREATE TABLE events (n BIGSERIAL, event TEXT);
+                CREATE SCHEMA "West's" CREATE TABLE events (n BIGSERIAL, event TEXT)
+                """);
         live = AlarmNode.alone(disk, "");
     }
 
@@ -58,6 +77,14 @@ class SqlOutboxPositionTest {
 
     private static void deliver(AlarmNode node) {
         node.deliver(Outbox.jdbcBatches(OUT, model.source(), ReadModel::insert));
+    }
+
+    private static Registration deliver(AlarmNode node, String parameters) {
+        return node.deliver(Outbox.jdbcBatches(OUT, model.source(parameters), ReadModel::insert));
+    }
+
+    private static List<String> events(String schema) {
+        return model.strings("SELECT event FROM \"" + schema + "\".events ORDER BY n");
     }
 
     private void written(String... events) {
@@ -174,6 +201,110 @@ class SqlOutboxPositionTest {
 
         written("b");
         assertThat(model.events()).containsExactly("b");
+    }
+
+    @Test
+    void aServiceInAnotherSchemaHasItsOwnPosition() {
+        deliver(live);
+        written("a");
+        try (AlarmNode west = AlarmNode.alone(Disk.empty(), "")) {
+            west.write(publish(OUT, "west"));
+            deliver(west, WEST);
+            west.awaitDelivered(OUT);
+        }
+        written("b");
+
+        assertThat(model.events()).containsExactly("a", "b");
+        assertThat(events("West's")).containsExactly("west");
+    }
+
+    @Test
+    void aPositionThatAnEarlierBuildHasLeftInALaterSchemaStaysTheServicesOwn() {
+        Registration earlier = deliver(live, "currentSchema=public");
+        written("a");
+        earlier.close();
+        model.execute("ALTER TABLE ringfence_outbox_position DROP IF EXISTS created_in");
+
+        deliver(live, EAST);
+        live.deliver(Outbox.jdbcBatches("added", model.source(EAST), ReadModel::insert));
+        written("b");
+        live.write(publish("added", "c"));
+        live.awaitDelivered("added");
+        try (AlarmNode other = AlarmNode.alone(Disk.empty(), "")) {
+            other.write(publish(OUT, "other"));
+            Registration copy = deliver(other, EAST);
+            other.awaitStopped(OUT, "foreign");
+            copy.close();
+            deliver(other, WEST);
+            other.awaitDelivered(OUT);
+        }
+        written("d");
+
+        assertThat(events("east")).containsExactly("b", "c", "d");
+        assertThat(events("West's")).containsExactly("other");
+        // A node of the earlier build takes the first table on the path.
+        assertThat(model.strings("SELECT to_regclass('east.ringfence_outbox_position')"))
+                .containsOnlyNulls();
+    }
+
+    @Test
+    void thePartitionsOfABlockedOutboxLeaveThePoolToTheApplication() throws Exception {
+        ExecutorService partitions = Executors.newCachedThreadPool();
+        try (HikariDataSource pool = new HikariDataSource();
+                Connection operator = model.source().getConnection();
+                Statement statement = operator.createStatement()) {
+            pool.setDataSource(model.source());
+            pool.setMaximumPoolSize(2);
+            pool.setConnectionTimeout(2_000);
+            var outbox = (Outbox.Batches<String, ?>) Outbox.jdbcBatches(OUT, pool, ReadModel::insert);
+            statement.execute("BEGIN; LOCK events");
+            List<Future<?>> calls = new ArrayList<>();
+            for (String group : List.of("shop-0", "shop-1", "shop-2")) {
+                var event = new Published<>(EntryId.of(1, 1), 0, Instant.EPOCH, group);
+                Callable<Void> call =
+                        () -> {
+                            outbox.handler().handle(group, List.of(event));
+                            return null;
+                        };
+                calls.add(partitions.submit(call));
+            }
+            String waiting = "SELECT pid FROM pg_locks WHERE relation = 'events'::regclass AND NOT granted";
+            live.await(() -> assertThat(model.strings(waiting)).hasSize(1));
+
+            try (Connection application = pool.getConnection()) {
+                assertThat(application.isValid(0)).isTrue();
+            }
+            statement.execute("COMMIT");
+            for (Future<?> each : calls) each.get();
+            assertThat(model.events()).hasSize(3);
+        } finally {
+            partitions.shutdownNow();
+        }
+    }
+
+    @Test
+    void anAbandonedCallGivesUpItsShareOfThePool() {
+        Semaphore stuck = new Semaphore(0);
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSource(model.source());
+            pool.setMaximumPoolSize(2);
+            AtomicBoolean first = new AtomicBoolean(true);
+            Outbox.SqlBatchHandler<String> handler =
+                    (sql, events) -> {
+                        if (first.getAndSet(false)) stuck.acquireUninterruptibly();
+                        ReadModel.insert(sql, events);
+                    };
+            live.deliver(Outbox.jdbcBatches(OUT, pool, handler));
+            live.write(publish(OUT, "a"));
+            live.await(() -> assertThat(stuck.hasQueuedThreads()).isTrue());
+
+            done(live.group().newEpoch(TIMEOUT));
+
+            live.awaitDelivered(OUT);
+            assertThat(model.events()).containsExactly("a");
+        } finally {
+            stuck.release();
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ringfence.outbox;
 
 import io.ringfence.fence.internal.FenceTable;
 import io.ringfence.fence.internal.RowLock;
+import io.ringfence.fence.internal.SearchPath;
 import io.ringfence.fence.internal.SearchPath.Owner;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.outbox.internal.HandlerTransaction;
@@ -31,7 +32,7 @@ import javax.sql.DataSource;
  *
  * <p>The owner of a position is in a second row, because the table may not be ours to alter, and
  * earlier builds share it. That row has the two halves of the owner as {@code epoch} and {@code
- * idx}.
+ * idx}. In a table outside the default schema, a third row names that schema.
  */
 final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Published<E>> {
     private static final String TABLE = "ringfence_outbox_position";
@@ -47,6 +48,11 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
     private static final String CLAIM =
             "INSERT INTO %s VALUES (?, ?, ?, 0, 0) ON CONFLICT (name) DO UPDATE SET epoch ="
                     + " excluded.epoch, idx = excluded.idx";
+
+    private static final String SCHEMA_ROW = "?::text || '/in/' || current_schema()";
+    private static final String NAME_SCHEMA =
+            "INSERT INTO %s SELECT " + SCHEMA_ROW + ", 0, 0, 0, 0"
+                    + " WHERE (parse_ident(?))[1] <> current_schema() ON CONFLICT DO NOTHING";
 
     private final String outbox;
     private final DataSource target;
@@ -101,10 +107,15 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
     private Position inTurn(Attempt attempt, List<Published<E>> events) throws SQLException {
         SqlTimeouts timeouts = new SqlTimeouts(attempt.statementTimeout());
         String row = attempt.group() + "/" + outbox;
+        boolean first = !prepared.containsKey(row);
         FenceTable table = prepare(attempt, row, timeouts);
         RowLock lock =
                 new RowLock(table, row, row + attempt.owner(), attempt.epoch(), attempt.number());
-        FenceTable.Work<Position> work = sql -> write(sql, lock, attempt, events);
+        FenceTable.Work<Position> work = sql -> {
+                    Position next = write(sql, lock, attempt, events);
+                    if (first) nameSchema(sql, table.table(), row);
+                    return next;
+                };
         Position written =
                 transactions.isEmpty()
                         ? table.durably(work)
@@ -119,12 +130,25 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         FenceTable table = new FenceTable(target, TABLE, COLUMNS, "0, 0, 0, 0", timeouts);
         String known = prepared.remove(row);
         if (known != null) return table.at(known);
-        return table.prepare(row, sql -> found -> whose(owner(sql, found, row), attempt));
+        return table.prepare(row, sql -> found -> whose(sql, found, row, attempt));
     }
 
-    private static Owner whose(Optional<UUID> owner, Attempt attempt) {
+    /** Another group with the same default schema would write the same read model. */
+    private static Owner whose(Connection sql, String table, String row, Attempt attempt)
+            throws SQLException {
+        String named = "SELECT FROM " + table + " WHERE name = " + SCHEMA_ROW;
+        if (SearchPath.finds(sql, named, row)) return Owner.THIS;
+        Optional<UUID> owner = owner(sql, table, row);
         if (owner.equals(Optional.of(attempt.owner()))) return Owner.THIS;
         return owner.isEmpty() || attempt.restored() ? Owner.UNKNOWN : Owner.OTHER;
+    }
+
+    private static void nameSchema(Connection sql, String table, String row) throws SQLException {
+        try (PreparedStatement insert = sql.prepareStatement(NAME_SCHEMA.formatted(table))) {
+            insert.setString(1, row);
+            insert.setString(2, table);
+            insert.executeUpdate();
+        }
     }
 
     Outbox.SqlBatchHandler<E> handler() {

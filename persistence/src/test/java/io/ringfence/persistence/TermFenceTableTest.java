@@ -20,6 +20,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 class TermFenceTableTest {
@@ -120,6 +122,48 @@ class TermFenceTableTest {
             highest = now;
         }
         return adopted;
+    }
+
+    private TermFenceTable open(String name, String parameters) throws SQLException {
+        String url = database.jdbcUrl() + "?" + parameters;
+        return TermFenceTable.open(
+                connections(new Database(url, database.user(), database.password())), name);
+    }
+
+    @Test
+    void eachDefaultSchemaHasItsOwnFences() throws SQLException {
+        SharedServer.run(database, "CREATE SCHEMA east", "CREATE SCHEMA \"it's.west?\"");
+        open("a").admit(LEASE, Term.of(7));
+        String west = "currentSchema=%22it's.west%3F%22,public&preferQueryMode=simple";
+
+        assertThat(open("a", "currentSchema=east,public").admit(LEASE, Term.of(9)))
+                .isInstanceOf(Adopted.class);
+        assertThat(open("a", west).admit(LEASE, Term.of(2))).isInstanceOf(Adopted.class);
+
+        assertThat(open("a", west).current()).isEqualTo(Term.of(2));
+        assertThat(rows()).containsExactly("a 7");
+    }
+
+    /** The earlier build has created the table, or has found one that this build has created. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theFencesOfAnEarlierBuildStayInALaterSchema(boolean created) throws SQLException {
+        open("other");
+        if (created) {
+            SharedServer.run(database, "ALTER TABLE ringfence_term_fence DROP IF EXISTS created_in");
+        }
+        SharedServer.run(
+                database,
+                "CREATE SCHEMA east",
+                "SET search_path = east, public",
+                "INSERT INTO ringfence_term_fence SELECT 'a', 7");
+
+        open("added", "currentSchema=east,public").admit(LEASE, Term.of(1));
+        TermFenceTable fence = open("a", "currentSchema=east,public");
+
+        assertThat(fence.admit(LEASE, Term.of(6))).isInstanceOf(Fenced.class);
+        fence.admit(LEASE, Term.of(8));
+        assertThat(rows()).containsExactly("a 8", "added 1", "other 0");
     }
 
     @Test

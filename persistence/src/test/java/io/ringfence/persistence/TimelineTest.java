@@ -4,6 +4,7 @@ import static io.ringfence.persistence.Samples.FIRST;
 import static io.ringfence.persistence.Samples.R1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.ringfence.persistence.timeline.Acknowledgements;
 import io.ringfence.persistence.timeline.GuardedLock;
@@ -72,6 +73,23 @@ class TimelineTest {
                 "CREATE TABLE restored AS TABLE event_journal",
                 "DROP TABLE event_journal CASCADE",
                 "ALTER TABLE restored RENAME TO event_journal");
+    }
+
+    @Test
+    void aNewNodeDoesNotReadTheJournalInALaterSchemaOfItsSearchPath() throws Exception {
+        respond("a", VOTER, 5);
+        SharedServer.run(
+                database,
+                "CREATE ROLE west LOGIN PASSWORD 'west'",
+                "CREATE SCHEMA west AUTHORIZATION west");
+        Database west = new Database(database.jdbcUrl(), "west", "west");
+        Config config = Timeouts.GENEROUS.withFallback(ConfigFactory.load());
+
+        try (SessionLock own = SessionLock.take(west, config, "g", R1)) {
+            assertThat(new GuardedLock(own, west, marks).guard("a").loss(BLANK, 0)).isEmpty();
+        }
+        Schema.prepare(west);
+        assertThat(SharedServer.rows(west, "TABLE ringfence_chunk_claim")).isEmpty();
     }
 
     @Test

@@ -67,6 +67,23 @@ class TokenFenceTableTest {
         return SharedServer.rows(database, "SELECT line FROM written");
     }
 
+    @Test
+    void aServiceInAnotherSchemaHasItsOwnFenceAlsoInTheSimpleQueryMode() throws SQLException {
+        try (Connection first = transaction()) {
+            fence.admit(first, LATER);
+            first.commit();
+        }
+        SharedServer.run(database, "CREATE SCHEMA west");
+        String url = database.jdbcUrl() + "?currentSchema=west,public&preferQueryMode=simple";
+        database = new Database(url, database.user(), database.password());
+        TokenFenceTable own = open("jobs");
+
+        try (Connection west = transaction()) {
+            assertThat(own.admit(west, EARLIER)).isInstanceOf(Adopted.class);
+            assertThat(own.admit(west, EntryId.of(3, 9))).isInstanceOf(Fenced.class);
+        }
+    }
+
     private static void write(Connection connection, String line) throws SQLException {
         try (PreparedStatement insert =
                 connection.prepareStatement("INSERT INTO written VALUES (?)")) {

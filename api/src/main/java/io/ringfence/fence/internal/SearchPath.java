@@ -102,14 +102,16 @@ public record SearchPath(String own, boolean mayCreate, List<String> found) {
             throws SQLException {
         String query = "SELECT FROM " + table + " t WHERE name = ?";
         if (table.equals(own)) return finds(sql, query, row);
+        if (finds(sql, query + " AND " + CREATED_HERE, row)) return true;
         Owner owner = rows.owner(table);
         if (owner != Owner.UNKNOWN) return owner == Owner.THIS;
         // An earlier build has never looked beyond the first table.
-        String suffices = table.equals(found.get(0)) ? " IS NOT FALSE" : "";
-        return finds(sql, query + " AND " + CREATED_HERE + suffices, row);
+        return table.equals(found.get(0))
+                && finds(sql, query + " AND " + CREATED_HERE + " IS NULL", row);
     }
 
-    private static boolean finds(Connection sql, String query, String... parameters)
+    /** Whether the query, which has no limit, returns a row. */
+    public static boolean finds(Connection sql, String query, String... parameters)
             throws SQLException {
         try (PreparedStatement statement = sql.prepareStatement(query + " LIMIT 1")) {
             for (int i = 0; i < parameters.length; i++) statement.setString(i + 1, parameters[i]);

@@ -21,16 +21,18 @@ record TableNames(String states, String decisions, String positions) {
                 new SearchPath.Rows() {
                     @Override
                     public Owner owner(String table) throws SQLException {
-                        return ownerOf(owners(sql, table, name), claim, states);
+                        Owner owner = ownerOf(owners(sql, table, name), claim, states);
+                        boolean doubtful = owner == Owner.OTHER && mayDescribe(sql, table, states);
+                        return doubtful ? Owner.UNKNOWN : owner;
                     }
 
                     @Override
                     public boolean hasOthers(Connection same, String table) throws SQLException {
                         String query = "SELECT FROM " + table + " WHERE position ->> 'owner' = ?";
-                        return !Sql.query(same, row -> true, query, claim.owner()).isEmpty();
+                        return SearchPath.finds(same, query, claim.owner());
                     }
                 };
-        return of(sql, name, states, rows);
+        return locate(sql, name, rows);
     }
 
     /** For a reader, which gets the table that its queries see. */
@@ -38,47 +40,43 @@ record TableNames(String states, String decisions, String positions) {
         SearchPath states = SearchPath.of(sql, name);
         SearchPath.Rows rows =
                 table -> {
-                    boolean hidden = states.found().indexOf(beside(table, states)) > 0;
+                    boolean hidden = states.found().indexOf(beside(table, states.own())) > 0;
                     return hidden || owners(sql, table, name).isEmpty() ? Owner.OTHER : Owner.THIS;
                 };
-        return of(sql, name, states, rows);
+        return locate(sql, name, rows);
     }
 
-    private static TableNames of(
-            Connection sql, String name, SearchPath states, SearchPath.Rows rows)
+    private static TableNames locate(Connection sql, String name, SearchPath.Rows rows)
             throws SQLException {
         SearchPath all = SearchPath.of(sql, TablePositions.TABLE);
         String positions = all.locate(sql, TablePositions.row(name, 0), rows);
+        boolean followed =
+                all.found().contains(positions) && !owners(sql, positions, name).isEmpty();
+        // Read after the positions, which another partition may just have created with the table.
+        SearchPath states = SearchPath.of(sql, name);
         String table = states.found().stream().findFirst().orElse(states.own());
-        if (!table.equals(states.own()) && !isFollowed(sql, name, states, all, positions, rows)) {
+        if (!table.equals(states.own())
+                && states.mayCreate()
+                && !(followed && isAdopted(sql, name, table, positions))) {
             table = states.own();
         }
         SearchPath history = SearchPath.of(sql, name + TableDefinition.HISTORY);
-        String former = beside(table, history);
+        String former = beside(table, history.own());
         boolean stays = !history.hasOwn() && history.found().contains(former);
         return new TableNames(table, stays ? former : history.own(), positions);
     }
 
-    /** Whether the first table of that name, which is in a later schema, is this service's. */
-    private static boolean isFollowed(
-            Connection sql,
-            String name,
-            SearchPath states,
-            SearchPath all,
-            String positions,
-            SearchPath.Rows rows)
+    /**
+     * Whether this service's positions are those of that table in a later schema. They are not if
+     * the service's own table was dropped.
+     */
+    private static boolean isAdopted(Connection sql, String name, String table, String positions)
             throws SQLException {
-        if (!states.mayCreate()) return true;
-        if (!all.found().contains(positions) || owners(sql, positions, name).isEmpty())
-            return false;
-        String table = states.found().get(0);
-        String itsPositions = beside(table, all);
+        if (!Sql.hasColumn(sql, table, "unreadable")) return false;
+        String itsPositions = beside(table, positions);
         if (itsPositions.equals(positions)) return true;
-        // Either an earlier build has found the table there, or the service's own one was dropped.
         return !Sql.hasColumn(sql, positions, "created_in")
-                && Sql.hasColumn(sql, table, "unreadable")
-                && (!all.found().contains(itsPositions)
-                        || owners(sql, itsPositions, name).isEmpty());
+                && (!Sql.exists(sql, itsPositions) || owners(sql, itsPositions, name).isEmpty());
     }
 
     /** A restored group has a new id, and a position has no owner until its partition takes it. */
@@ -86,8 +84,17 @@ record TableNames(String states, String decisions, String positions) {
             List<Optional<String>> owners, TableClaim claim, SearchPath states) {
         if (owners.isEmpty()) return Owner.UNKNOWN;
         if (owners.contains(Optional.of(claim.owner()))) return Owner.THIS;
-        boolean open = owners.contains(Optional.empty()) || !claim.origin().equals(EntryId.ZERO);
-        return open && !states.found().isEmpty() ? Owner.UNKNOWN : Owner.OTHER;
+        if (owners.contains(Optional.empty())) return Owner.UNKNOWN;
+        boolean restored = !claim.origin().equals(EntryId.ZERO);
+        return restored && !states.found().isEmpty() ? Owner.UNKNOWN : Owner.OTHER;
+    }
+
+    /** Another group's positions may be those of the rows in this service's own table. */
+    private static boolean mayDescribe(Connection sql, String positions, SearchPath states)
+            throws SQLException {
+        return states.hasOwn()
+                && !states.found().contains(beside(positions, states.own()))
+                && SearchPath.finds(sql, "SELECT FROM " + states.own());
     }
 
     static List<Optional<String>> owners(Connection sql, String positions, String name)
@@ -97,8 +104,8 @@ record TableNames(String states, String decisions, String positions) {
     }
 
     /** The name of the wanted table in that table's schema. Only a schema's name may have a dot. */
-    private static String beside(String table, SearchPath wanted) {
-        String own = wanted.own();
-        return table.substring(0, table.lastIndexOf('.')) + own.substring(own.lastIndexOf('.'));
+    private static String beside(String table, String wanted) {
+        return table.substring(0, table.lastIndexOf('.'))
+                + wanted.substring(wanted.lastIndexOf('.'));
     }
 }

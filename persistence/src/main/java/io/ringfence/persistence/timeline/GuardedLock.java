@@ -34,8 +34,11 @@ public final class GuardedLock
     private static final String STAMP =
             "INSERT INTO ringfence_chunk_claim VALUES (?, ?) ON CONFLICT (persistence_id)"
                     + " DO UPDATE SET claim = excluded.claim";
+
+    /** Before the node has created its tables, the search path may show those of another node. */
     private static final String HAS_STAMPS =
-            "SELECT FROM pg_class WHERE oid = to_regclass('ringfence_chunk_claim')";
+            "SELECT FROM pg_tables WHERE schemaname = current_schema()"
+                    + " AND tablename = 'ringfence_chunk_claim'";
 
     private static final String LAST_EVENT =
             """
