@@ -42,6 +42,7 @@ public final class Entities implements Callable<Integer> {
         STOPPED,
         WIPED,
         TIMERS,
+        IDLE,
         SHARDING
     }
 
@@ -102,6 +103,9 @@ public final class Entities implements Callable<Integer> {
     @Option(names = "--large-entities", description = "For scale, kills, stopped and wiped.")
     private int largeKeys = 30_000_000;
 
+    @Option(names = "--idle-entities", description = "For idle, whose entities have 4 KB.")
+    private int idleKeys = 2_500_000;
+
     @Option(
             names = "--warm-up-writes",
             description = "The random writes after the restore of --entities.")
@@ -115,7 +119,7 @@ public final class Entities implements Callable<Integer> {
             description = "The load on new JVMs before their writes count.")
     private int warmUpSeconds = 20;
 
-    @Option(names = "--seconds", description = "The load of full, steady and sharding.")
+    @Option(names = "--seconds", description = "The duration of full, steady, idle and sharding.")
     private int seconds = 600;
 
     @Option(
@@ -197,6 +201,9 @@ public final class Entities implements Callable<Integer> {
             case STOPPED -> large().stopFollower(stoppedSeconds);
             case WIPED -> large().wipeFollower();
             case TIMERS -> prepare(false, keys, HEAP_MEBIBYTES, EntitiesCluster::timers).close();
+            case IDLE ->
+                    prepare(false, idleKeys, HEAP_MEBIBYTES, each -> each.idle(4_000, seconds))
+                            .close();
             case SHARDING -> sharding();
         }
     }

@@ -2,7 +2,10 @@ package io.ringfence.benchmarks.ringfence;
 
 import io.ringfence.api.internal.Partition;
 import io.ringfence.benchmarks.load.RandomValues;
+import io.ringfence.entity.internal.encoding.Frames;
 import io.ringfence.persistence.BackupHeader;
+import io.ringfence.persistence.codec.EffectsCodec;
+import io.ringfence.persistence.codec.SessionCodec;
 import io.ringfence.protocol.Digest;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Founding;
@@ -10,8 +13,12 @@ import io.ringfence.protocol.GroupId;
 import io.ringfence.protocol.Incarnation;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Term;
+import io.ringfence.protocol.effects.EventId;
+import io.ringfence.protocol.effects.Freeze;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.log.LogPosition;
 import io.ringfence.protocol.log.Snapshot;
+import io.ringfence.protocol.session.Sessions;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -23,6 +30,7 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -30,26 +38,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Generates a backup of {@link Value}s in data format 4, which every build since that format can
- * restore. That is many times faster than a write to each entity.
+ * Generates a backup of {@link Value}s, which is many times faster than a write to each entity.
+ *
+ * @param format 4 for any build since that data format. With a later one the backup is frozen, for
+ *     a restore into several partitions, which writes segments at once
  */
-final class EntitiesBackup {
+record EntitiesBackup(int keys, int valueBytes, int format) {
     private static final String PARTITION = Partition.name(EventMap.GROUP, 0);
-    private static final int FORMAT = 4;
     private static final int PAGE_BYTES = 8 << 10;
     private static final int CHUNK_BYTES = 256 << 10;
 
-    private EntitiesBackup() {}
-
     /** Generates the records twice, because the header before them has their digest. */
-    static void write(Path directory, int keys) throws IOException {
+    void write(Path directory) throws IOException {
         MessageDigest sha256 = sha256();
-        long bytes = records(new DigestOutputStream(OutputStream.nullOutputStream(), sha256), keys);
+        long bytes = records(new DigestOutputStream(OutputStream.nullOutputStream(), sha256));
         byte[] digest = sha256.digest();
         Path file = Files.createDirectories(directory).resolve(PARTITION + ".backup");
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
             out.write(header(digest, bytes).encode());
-            records(out, keys);
+            records(out);
         }
         Files.writeString(
                 directory.resolve("manifest.json"),
@@ -57,7 +64,7 @@ final class EntitiesBackup {
                         .formatted(EventMap.GROUP, HexFormat.of().formatHex(digest)));
     }
 
-    private static BackupHeader header(byte[] digest, long bytes) {
+    private BackupHeader header(byte[] digest, long bytes) {
         long nowMillis = System.currentTimeMillis();
         ByteBuffer content = ByteBuffer.allocate(digest.length + Long.BYTES + Integer.BYTES);
         return new BackupHeader(
@@ -76,7 +83,7 @@ final class EntitiesBackup {
                                 Optional.empty(),
                                 1,
                                 List.of(),
-                                FORMAT,
+                                format,
                                 0),
                         Digest.of(digest),
                         Digest.NONE,
@@ -86,26 +93,51 @@ final class EntitiesBackup {
     }
 
     /** Writes the count of changes, and then the pages. Returns their size. */
-    private static long records(OutputStream target, int keys) throws IOException {
+    private long records(OutputStream target) throws IOException {
         DataOutputStream out = new DataOutputStream(target);
-        out.writeBytes("ringfence snapshot 1\n");
+        if (format == 4) out.writeBytes("ringfence snapshot 1\n");
+        else writeFrozenHead(out);
         long bytes = out.size();
         ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
         bytes += flush(page.put((byte) 1).putLong(keys), out);
-        RandomValues values = new RandomValues(EntitiesHost.VALUE_BYTES);
+        RandomValues values = new RandomValues(valueBytes);
         int key = 0;
         for (int written = 0; written < keys; written++) {
             byte[] id = ("value/k" + key).getBytes(StandardCharsets.UTF_8);
             byte[] state =
                     ("{\"value\":\"" + RingfenceEventsPeer.text(values.next()) + "\"}")
                             .getBytes(StandardCharsets.UTF_8);
-            // Each of the three lengths is below 128, so its varint has one byte.
-            if (page.remaining() < 3 + id.length + state.length) bytes += flush(page, out);
-            page.put((byte) id.length).put((byte) (1 + state.length)).put(id);
-            page.put((byte) state.length).put(state);
+            byte[] value = Frames.join(state);
+            int size =
+                    varintBytes(id.length) + varintBytes(value.length) + id.length + value.length;
+            if (page.remaining() < size) bytes += flush(page, out);
+            putVarint(page, id.length);
+            putVarint(page, value.length);
+            page.put(id).put(value);
             key = nextAsText(key, keys);
         }
         return bytes + flush(page, out);
+    }
+
+    private static void writeFrozenHead(DataOutputStream out) throws IOException {
+        out.writeBytes("ringfence snapshot 3\n");
+        List<byte[]> records = new ArrayList<>();
+        SessionCodec.encode(Sessions.NONE).forEachRemaining(records::add);
+        PendingEffects frozen =
+                PendingEffects.NONE.withWritten(
+                        Freeze.START.outbox(), new EventId(EntryId.of(1, 1), 0));
+        EffectsCodec.encode(frozen).forEach(part -> part.forEachRemaining(records::add));
+        for (byte[] record : records) flush(ByteBuffer.wrap(record).position(record.length), out);
+    }
+
+    /** No length exceeds a page. */
+    private static int varintBytes(int length) {
+        return length < 128 ? 1 : 2;
+    }
+
+    private static void putVarint(ByteBuffer page, int length) {
+        if (length >= 128) page.put((byte) (length | 128));
+        page.put((byte) (length < 128 ? length : length >> 7));
     }
 
     private static int flush(ByteBuffer record, DataOutputStream out) throws IOException {

@@ -39,6 +39,7 @@ final class EntitiesCluster implements AutoCloseable {
                     "-Dringfence.chunk-store.written-bytes-per-second=1GiB",
                     "-D" + EntitiesHost.OUTSTANDING_PROPERTY + "=2048");
 
+    private static final int IDLE_PARTITIONS = 2;
     private static final int FILL_STEP = 250_000;
     private static final int REPORT_SECONDS = 15;
     private static final int QUIET_SECONDS_MAX = 30;
@@ -87,7 +88,7 @@ final class EntitiesCluster implements AutoCloseable {
     /** Starts the nodes from a generated backup, and writes to that many random keys. */
     void restore(int writes) throws IOException, InterruptedException {
         Path backup = Path.of(cluster.path("generated"));
-        EntitiesBackup.write(backup, keys);
+        new EntitiesBackup(keys, EntitiesHost.VALUE_BYTES, 4).write(backup);
         print("  the backup is generated");
         cluster.useOptions(PREPARING);
         restoreAll(backup.toString(), 1);
@@ -104,6 +105,31 @@ final class EntitiesCluster implements AutoCloseable {
         inSteps("churn " + keys, writes);
         snapshot();
         cluster.restartAll(measuring);
+    }
+
+    /** Starts the nodes with large entities, and reports their CPU time without any requests. */
+    void idle(int valueBytes, int seconds) throws IOException, InterruptedException {
+        Path backup = Path.of(cluster.path("generated"));
+        new EntitiesBackup(keys, valueBytes, 5).write(backup);
+        cluster.useOptions(PREPARING);
+        restoreAll(backup.toString(), IDLE_PARTITIONS);
+        Directories.delete(backup);
+        cluster.startAll(IDLE_PARTITIONS);
+        cluster.restartAll(measuring);
+        for (int passed = 0; passed < seconds; passed += 60) {
+            long[] before = cluster.cpuMicros();
+            TimeUnit.MINUTES.sleep(1);
+            long[] after = cluster.cpuMicros();
+            for (int node = 0; node < NODES; node++) {
+                print(
+                        "%s of %,d bytes, minute %d: r%d and its database take %.2f %% of a core",
+                        name,
+                        valueBytes,
+                        1 + passed / 60,
+                        node,
+                        (after[node] - before[node]) / 6e5);
+            }
+        }
     }
 
     private void restoreAll(String backup, int partitions)

@@ -69,7 +69,9 @@ final class SegmentScrub {
             if (left.isEmpty()) startPass(table);
             long costBytes = left.isEmpty() ? 0 : check(left.remove(left.size() - 1));
             long millis = 1_000 * costBytes * groups.getAsInt() / BYTES_PER_SECOND;
-            return left.isEmpty() ? millis + PAUSE_MILLIS : millis;
+            if (!left.isEmpty()) return millis;
+            if (checksDatabase) databaseDueNanos = System.nanoTime() + DATABASE_EVERY_NANOS;
+            return millis + PAUSE_MILLIS;
         } catch (IOException | RuntimeException e) {
             files.repair().warnOfFailure(e);
             return PAUSE_MILLIS;
@@ -81,9 +83,7 @@ final class SegmentScrub {
         left.addAll(table.layout().segments());
         Collections.shuffle(left);
         checksDatabase = table.isSegmented() && System.nanoTime() - databaseDueNanos >= 0;
-        if (!checksDatabase) return;
-        checkHead(table.snapshot());
-        databaseDueNanos = System.nanoTime() + DATABASE_EVERY_NANOS;
+        if (checksDatabase) checkHead(table.snapshot());
     }
 
     /** The state in the heap has all that the head says, so a new snapshot replaces it. */
