@@ -256,7 +256,8 @@ class SqlOutboxPositionTest {
             pool.setDataSource(model.source());
             pool.setMaximumPoolSize(2);
             pool.setConnectionTimeout(2_000);
-            var outbox = (Outbox.Batches<String, ?>) Outbox.jdbcBatches(OUT, pool, ReadModel::insert);
+            var outbox =
+                    (Outbox.Batches<String, ?>) Outbox.jdbcBatches(OUT, pool, ReadModel::insert);
             statement.execute("BEGIN; LOCK events");
             List<Future<?>> calls = new ArrayList<>();
             for (String group : List.of("shop-0", "shop-1", "shop-2")) {
@@ -268,7 +269,8 @@ class SqlOutboxPositionTest {
                         };
                 calls.add(partitions.submit(call));
             }
-            String waiting = "SELECT pid FROM pg_locks WHERE relation = 'events'::regclass AND NOT granted";
+            String waiting =
+                    "SELECT pid FROM pg_locks WHERE relation = 'events'::regclass AND NOT granted";
             live.await(() -> assertThat(model.strings(waiting)).hasSize(1));
 
             try (Connection application = pool.getConnection()) {

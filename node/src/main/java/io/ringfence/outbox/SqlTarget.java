@@ -51,7 +51,9 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
 
     private static final String SCHEMA_ROW = "?::text || '/in/' || current_schema()";
     private static final String NAME_SCHEMA =
-            "INSERT INTO %s SELECT " + SCHEMA_ROW + ", 0, 0, 0, 0"
+            "INSERT INTO %s SELECT "
+                    + SCHEMA_ROW
+                    + ", 0, 0, 0, 0"
                     + " WHERE (parse_ident(?))[1] <> current_schema() ON CONFLICT DO NOTHING";
 
     private final String outbox;
@@ -111,7 +113,8 @@ final class SqlTarget<E> implements Outbox.BatchHandler<E>, PositionedTarget<Pub
         FenceTable table = prepare(attempt, row, timeouts);
         RowLock lock =
                 new RowLock(table, row, row + attempt.owner(), attempt.epoch(), attempt.number());
-        FenceTable.Work<Position> work = sql -> {
+        FenceTable.Work<Position> work =
+                sql -> {
                     Position next = write(sql, lock, attempt, events);
                     if (first) nameSchema(sql, table.table(), row);
                     return next;

@@ -120,8 +120,7 @@ class TableDatabaseTest {
 
     /** Also has a null for each gap. */
     private static List<String> history(String table, String key) {
-        String query =
-                "SELECT after->>'text' FROM %s_history WHERE key = '%s' OR gap ORDER BY id";
+        String query = "SELECT after->>'text' FROM %s_history WHERE key = '%s' OR gap ORDER BY id";
         return model.strings(query.formatted(table, key));
     }
 
@@ -231,7 +230,8 @@ class TableDatabaseTest {
                 """);
         add(east, "simple", model.source("preferQueryMode=simple"));
         written(east, "simple", "refilled", "text");
-        assertThat(model.strings("SELECT key FROM simple WHERE key = state->>'text'")).contains(text);
+        assertThat(model.strings("SELECT key FROM simple WHERE key = state->>'text'"))
+                .contains(text);
         assertThat(model.strings("SELECT key FROM simple")).doesNotContain("orphan");
     }
 
@@ -260,7 +260,8 @@ class TableDatabaseTest {
                 """);
         written(east, "moved", "moving", "3");
 
-        assertThat(history("moved", "moving")).containsExactly("1", "2", "by an earlier build", "3");
+        assertThat(history("moved", "moving"))
+                .containsExactly("1", "2", "by an earlier build", "3");
     }
 
     @Test
@@ -314,7 +315,8 @@ class TableDatabaseTest {
             writeAllPartitions();
             awaitWaiting(1);
             written(east, "two", "pooled", "beside a blocked table");
-            statement.execute("CREATE INDEX ON two (changed_at); CREATE INDEX ON three (changed_at)");
+            statement.execute(
+                    "CREATE INDEX ON two (changed_at); CREATE INDEX ON three (changed_at)");
             writeAllPartitions();
             awaitWaiting(2);
             try (Connection first = pool.getConnection();

@@ -52,7 +52,8 @@ class TermFenceTableTest {
     }
 
     private List<String> rows() throws SQLException {
-        return SharedServer.rows(database, "SELECT name, term FROM ringfence_term_fence ORDER BY name");
+        return SharedServer.rows(
+                database, "SELECT name, term FROM ringfence_term_fence ORDER BY name");
     }
 
     @Test
@@ -150,7 +151,8 @@ class TermFenceTableTest {
     void theFencesOfAnEarlierBuildStayInALaterSchema(boolean created) throws SQLException {
         open("other");
         if (created) {
-            SharedServer.run(database, "ALTER TABLE ringfence_term_fence DROP IF EXISTS created_in");
+            SharedServer.run(
+                    database, "ALTER TABLE ringfence_term_fence DROP IF EXISTS created_in");
         }
         SharedServer.run(
                 database,
