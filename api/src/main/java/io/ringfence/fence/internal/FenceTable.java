@@ -30,7 +30,7 @@ public record FenceTable(
         T on(Connection connection) throws SQLException;
     }
 
-    /** Like the other method, for a fence, whose row does not say whose it is. */
+    /** Prepares the row of a fence, which names no owner. */
     public FenceTable prepare(String name) throws SQLException {
         return prepare(name, sql -> any -> SearchPath.Owner.UNKNOWN);
     }
