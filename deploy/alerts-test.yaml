@@ -416,6 +416,8 @@ tests:
       - {series: 'ringfence_table_stopped{group="g-1", replica="r1", table="copy"}', values: 0 1x19}
       - {series: 'ringfence_table_lag_seconds{group="g-1", replica="r1", table="new"}', values: 0x20}
       - {series: 'ringfence_table_refill_compared{group="g-1", replica="r1", table="new"}', values: 0+900x20}
+      - {series: 'ringfence_table_refused_rows{group="g-1", replica="r1", table="strict"}', values: 1x20}
+      - {series: 'ringfence_table_refused_rows{group="g-1", replica="r1", table="new"}', values: 0x8 1 1 0x10}
     alert_rule_test:
       - {eval_time: 4m, alertname: RingfenceTableBehind, exp_alerts: []}
       - {eval_time: 0m, alertname: RingfenceTableStopped, exp_alerts: []}
@@ -429,6 +431,10 @@ tests:
         expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceTableStopped", alertstate="firing"})
         exp_samples:
           - {labels: '{group="g-1", table="copy", severity="ticket"}', value: 1}
+      - eval_time: 10m
+        expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceTableRefusesRows", alertstate="firing"})
+        exp_samples:
+          - {labels: '{group="g-1", table="strict", severity="ticket"}', value: 1}
 
   - name: a task does not return
     interval: 1m

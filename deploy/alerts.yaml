@@ -284,6 +284,16 @@ groups:
             a gap. Correct the cause that ./ringfence outbox list shows.
           manual: docs/operate/monitoring.md#tables
 
+      - alert: RingfenceTableRefusesRows
+        expr: max by (cluster, namespace, job, group, table) (ringfence_table_refused_rows > 0)
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: >-
+            The table {{ $labels.table }} of {{ $labels.group }} lacks rows that its database or its handler refuses.
+            ./ringfence outbox list shows their keys and the error.
+          manual: docs/use/reports.md#refused-rows
+
       - alert: RingfenceTableStopped
         expr: max by (cluster, namespace, job, group, table) (ringfence_table_stopped == 1)
         labels: {severity: ticket}

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param handled whether the node has a handler for the outbox. Without one, the events stay
  * @param failures the failed attempts since the last successful delivery
  * @param lastError why the last of these attempts failed; for {@code messages.held}, which keys
- *     wait, and why
+ *     wait, and why; for a table without failures, which rows are refused, and why
  * @param oldestPosition of the next event within its entry; empty when the outbox is empty, or the
  *     node runs an earlier build
  * @param stopped why delivery waits for {@code GroupHandle.acceptPosition}: {@code gap}, {@code
@@ -28,6 +28,8 @@ import java.util.Optional;
  * @param deadLetters the number of events that were given up. They count towards {@code bytes}, but
  *     not towards {@code events}
  * @param refilled present while a table refills: how many rows and entities it has compared
+ * @param refusedRows how many rows a table has set aside, because its database or handler refuses
+ *     them. They do not count towards {@code events}
  */
 public record OutboxStatus(
         String name,
@@ -42,7 +44,8 @@ public record OutboxStatus(
         Optional<String> stopped,
         Optional<Call> call,
         long deadLetters,
-        Optional<Long> refilled) {
+        Optional<Long> refilled,
+        long refusedRows) {
     /**
      * Precedes the name of a table.
      *
@@ -57,6 +60,38 @@ public record OutboxStatus(
      * @param slow whether it is older than {@code ringfence.outbox.slow-call}
      */
     public record Call(String subject, long ageMillis, boolean slow) {}
+
+    /** Without refused rows. */
+    public OutboxStatus(
+            String name,
+            long events,
+            long bytes,
+            Optional<EntryId> oldest,
+            long ageMillis,
+            boolean handled,
+            int failures,
+            Optional<String> lastError,
+            Optional<Integer> oldestPosition,
+            Optional<String> stopped,
+            Optional<Call> call,
+            long deadLetters,
+            Optional<Long> refilled) {
+        this(
+                name,
+                events,
+                bytes,
+                oldest,
+                ageMillis,
+                handled,
+                failures,
+                lastError,
+                oldestPosition,
+                stopped,
+                call,
+                deadLetters,
+                refilled,
+                0);
+    }
 
     /** Without a refill. */
     public OutboxStatus(
@@ -131,6 +166,11 @@ public record OutboxStatus(
         String slow = "the call for %s has not returned for %s s";
         return call.filter(Call::slow)
                 .map(c -> slow.formatted(c.subject(), c.ageMillis() / 1000))
-                .or(() -> lastError.map(error -> "attempt " + failures + " failed: " + error));
+                .or(() -> lastError.map(error -> what() + ": " + error));
+    }
+
+    private String what() {
+        if (failures > 0 || refusedRows == 0) return "attempt " + failures + " failed";
+        return refusedRows + (refusedRows == 1 ? " row is refused" : " rows are refused");
     }
 }

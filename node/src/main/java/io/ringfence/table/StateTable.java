@@ -32,9 +32,11 @@ public final class StateTable<S> {
         /**
          * Called on a thread for each partition. It may miss intermediate states, and may get the
          * same state again, so it must replace what it wrote for that key. It must not end the
-         * transaction. After an exception nothing is written, and the call is repeated.
+         * transaction. After an exception the entity's row is not written, and the call is repeated
+         * later. Other entities go on.
          *
-         * @param state empty if the entity was deleted
+         * @param key as the table has it, which escapes NUL
+         * @param state empty if the entity was deleted. As in the row, U+FFFD replaces NUL
          */
         void handle(Connection sql, String key, Optional<S> state) throws SQLException;
     }
@@ -98,7 +100,8 @@ public final class StateTable<S> {
     /**
      * Blocks until the table has the result of a command, so that a request reads its own write. It
      * only queries the database, so it also works in a service without a replica. While a refill
-     * runs, it may have to wait until that has compared the key.
+     * runs, it may have to wait until that has compared the key. It also waits while the row is
+     * refused.
      *
      * @param at of the {@code Outcome.Done} of a command for that key
      * @return false if the time has passed

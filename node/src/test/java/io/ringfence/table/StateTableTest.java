@@ -21,6 +21,7 @@ import io.ringfence.api.Outcome;
 import io.ringfence.entities.Shop;
 import io.ringfence.entity.Entity;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.internal.table.SqlText;
 import io.ringfence.outbox.OutboxStatus;
 import io.ringfence.protocol.EntryId;
 import java.math.BigDecimal;
@@ -232,8 +233,8 @@ class StateTableTest {
         assertThat(history("pages", "story", columns))
                 .containsExactly(
                         "Write {\"user\": \"ann\"} [{\"text\": \"one\", \"price\": 10}] > 1 f",
-                        "Write {} [] t 1 > 1 f",
-                        "Remind {} [] 1 > 1 f",
+                        "Write {} [] t > f",
+                        "Remind {} [] > f",
                         "reminder {} [{\"text\": \"reminded\", \"price\": null}] 1 > 2 f",
                         "Remove {} [] 2 > f");
         assertThat(history("pages", "story", "entry")).endsWith(last.toString());
@@ -283,7 +284,12 @@ class StateTableTest {
         add(table("gaps").withHistory(YEAR));
         for (String key : List.of("changed", "deleted", "same")) write(key, "before");
         awaitCaughtUp("gaps");
-        model.execute("ALTER TABLE gaps ADD CONSTRAINT outage CHECK (false) NOT VALID");
+        model.execute(
+                """
+                CREATE FUNCTION outage() RETURNS trigger LANGUAGE plpgsql AS
+                  'BEGIN RAISE disk_full USING MESSAGE = ''outage''; END';
+                CREATE TRIGGER outage BEFORE INSERT ON gaps EXECUTE FUNCTION outage()
+                """);
         List<String> keys = IntStream.range(0, 8).mapToObj(n -> "created" + n).toList();
         keys.forEach(key -> write(key, "during"));
         write("changed", "during");
@@ -295,7 +301,7 @@ class StateTableTest {
                                 .allMatch(each -> each.problem().orElse("").contains("outage")));
         compact();
         await(() -> assertThat(statuses("gaps")).allMatch(each -> each.refilled().isPresent()));
-        model.execute("ALTER TABLE gaps DROP CONSTRAINT outage");
+        model.execute("DROP TRIGGER outage ON gaps");
 
         awaitCaughtUp("gaps");
         assertThat(statuses("gaps")).allMatch(each -> each.problem().isEmpty());
@@ -364,7 +370,9 @@ class StateTableTest {
             List<String> handled = new CopyOnWriteArrayList<>();
             add(table("user").withHandler((sql, key, state) -> handled.add(key)));
             awaitCaughtUp("user");
-            assertThat(handled).containsAll(keys).doesNotContain("strict");
+            assertThat(handled)
+                    .containsAll(keys.stream().map(SqlText::key).toList())
+                    .doesNotContain("strict");
             assertThat(
                             model.strings(
                                     "SELECT (key, state->>'text') FROM \"user\" WHERE unreadable"

@@ -166,11 +166,16 @@ class TableReleasesTest {
 
     private void aCorrectionChangesOnlyTheRowsThatWereWrong() throws InterruptedException {
         List<String> versions = versions();
-        model.execute("ALTER TABLE customers ADD CONSTRAINT held CHECK (false) NOT VALID");
+        model.execute(
+                """
+                CREATE FUNCTION held() RETURNS trigger LANGUAGE plpgsql AS
+                  'BEGIN RAISE disk_full; END';
+                CREATE TRIGGER held BEFORE INSERT ON customers EXECUTE FUNCTION held()
+                """);
 
         launch(new Customers.Corrected());
         await(() -> assertThat(statuses()).anyMatch(each -> each.refilled().isPresent()));
-        model.execute("ALTER TABLE customers DROP CONSTRAINT held");
+        model.execute("DROP TRIGGER held ON customers");
         awaitCaughtUp();
 
         assertThat(names())

@@ -41,6 +41,7 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource databas
         implements Transactions {
     private static final TransactionDefinition NEW =
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    private static final ThreadLocal<TransactionStatus> RUNNING = new ThreadLocal<>();
 
     /** Throws {@link StartupException} if it is unclear which manager that bean needs. */
     static SpringTransactions of(ListableBeanFactory beans, String bean, DataSource given) {
@@ -120,6 +121,7 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource databas
     public <T> T run(SqlTimeouts timeouts, FenceTable.Work<T> work) throws SQLException {
         TransactionStatus transaction = manager.getTransaction(NEW);
         T result;
+        RUNNING.set(transaction);
         try {
             Connection sql = DataSourceUtils.getConnection(database);
             if (TransactionSynchronizationManager.isSynchronizationActive()) {
@@ -136,9 +138,16 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource databas
                 e.addSuppressed(another);
             }
             throw e;
+        } finally {
+            RUNNING.remove();
         }
         manager.commit(transaction);
         return result;
+    }
+
+    @Override
+    public void flush() {
+        RUNNING.get().flush();
     }
 
     /** Runs after the commit or the rollback, and before the connection returns to its pool. */

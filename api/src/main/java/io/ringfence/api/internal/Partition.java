@@ -44,7 +44,8 @@ public record Partition(int number, int count) {
         return pair >>> Integer.SIZE == hash(sender);
     }
 
-    private static long hash(String key) {
+    /** Its remainder is the partition. */
+    public static long hash(String key) {
         CRC32C crc = new CRC32C();
         crc.update(Objects.requireNonNull(key, "the key is null").getBytes(StandardCharsets.UTF_8));
         return crc.getValue();

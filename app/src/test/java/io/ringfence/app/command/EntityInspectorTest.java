@@ -493,6 +493,32 @@ class EntityInspectorTest {
         }
     }
 
+    @Test
+    void aRefusedRowIsShownWithItsKey() {
+        awaitTable();
+        int port = SERVERS.get(0).port();
+        model.execute("ALTER TABLE orders ADD CONSTRAINT odd CHECK (key <> 'unwanted')");
+        try {
+            submit(new Order.Move("unwanted", Order.Status.PLACED));
+            await(
+                    () -> {
+                        assertThat(terminal.run(port, "status")).isZero();
+                        assertThat(terminal.out())
+                                .contains(
+                                        "table orders: 1 row refused",
+                                        "The table orders has refused rows in shop-",
+                                        "1 row is refused: \"unwanted\"");
+                    });
+            assertThat(terminal.run(port, "outbox", "list")).isZero();
+            assertThat(terminal.out()).contains("\"unwanted\"", "check constraint \"odd\"");
+            assertThat(get(200, "/v1/status").at("/tables/0/refusedRows").asLong()).isOne();
+            assertThat(METERS.scrape()).containsPattern("ringfence_table_refused_rows.* 1");
+        } finally {
+            model.execute("ALTER TABLE orders DROP CONSTRAINT odd");
+        }
+        awaitTable();
+    }
+
     /** Runs last, because it drops the dead letters, which would prevent any freeze. */
     @Test
     @org.junit.jupiter.api.Order(SNAPSHOTS + 2)
@@ -535,7 +561,7 @@ class EntityInspectorTest {
                 .doesNotContain("table.orders");
         assertThat(PromQuery.ofAlerts())
                 .filteredOn(query -> query.expression().contains("_table_"))
-                .hasSize(2)
+                .hasSize(3)
                 .allSatisfy(query -> query.assertIsAnsweredBy(scrape));
     }
 

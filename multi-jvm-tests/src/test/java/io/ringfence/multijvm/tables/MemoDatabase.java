@@ -50,7 +50,7 @@ final class MemoDatabase implements AutoCloseable {
             """
             SELECT h::text FROM (
               SELECT *, lag(after) OVER byKey AS previous, lead(id) OVER byKey AS next
-              FROM memos_history WHERE key IS NOT NULL
+              FROM memos_history WHERE coalesce(before, after) IS NOT NULL
               WINDOW byKey AS (PARTITION BY key ORDER BY id)
             ) h FULL JOIN memos m ON m.key = h.key
             WHERE before->'version' IS DISTINCT FROM previous->'version'
@@ -125,10 +125,16 @@ final class MemoDatabase implements AutoCloseable {
 
     /** While the work runs, a refill gets through its sweep, and then fails with that text. */
     void refusingRefills(String text, Runnable work) {
-        String add = "ALTER TABLE memos ADD CONSTRAINT %s CHECK (changed_at IS NOT NULL) NOT VALID";
+        String add =
+                """
+                CREATE FUNCTION %1$s() RETURNS trigger LANGUAGE plpgsql AS
+                  'BEGIN RAISE disk_full USING MESSAGE = ''%1$s''; END';
+                CREATE TRIGGER refills AFTER INSERT OR UPDATE ON memos
+                  FOR EACH ROW WHEN (NEW.changed_at IS NULL) EXECUTE FUNCTION %1$s()
+                """;
         login.run(add.formatted(text));
         work.run();
-        login.run("ALTER TABLE memos DROP CONSTRAINT " + text);
+        login.run("DROP FUNCTION " + text + " CASCADE");
     }
 
     /** Undoes what is written during the work. No connection ends, so nothing warns a leader. */
@@ -179,10 +185,11 @@ final class MemoDatabase implements AutoCloseable {
             assertThat(rows).as("the rows of %s, which no gap covers", write).hasSize(1);
             long[] row = rows.get(0);
             boolean marked = row[3] == 1;
-            // The log has no state of a decision that changes nothing.
-            if (!marked || write.before() != write.after()) {
-                assertThat(row[2]).as("the state after %s", write).isEqualTo(write.after());
+            if (write.before() == write.after()) {
+                assertThat(new long[] {row[1], row[2]}).as("copies for %s", write).containsOnly(0);
+                continue;
             }
+            assertThat(row[2]).as("the state after %s", write).isEqualTo(write.after());
             if (!marked) {
                 assertThat(row[1]).as("the state before %s", write).isEqualTo(write.before());
             }

@@ -342,12 +342,13 @@ public final class GroupEffects {
                 since(lag.sinceMillis()),
                 true,
                 failure.map(Failure::count).orElse(0),
-                failure.map(Failure::error),
+                failure.map(Failure::error).or(lag::refusal),
                 Optional.empty(),
                 stopped,
                 oldestCall(table),
                 0,
-                lag.refilled());
+                lag.refilled(),
+                lag.refusedRows());
     }
 
     private Optional<OutboxStatus.Call> oldestCall(String outbox) {

@@ -166,7 +166,8 @@ final class WireValues {
                             .setAgeMillis(each.ageMillis())
                             .setHandled(each.handled())
                             .setFailures(each.failures())
-                            .setDeadLetters(each.deadLetters());
+                            .setDeadLetters(each.deadLetters())
+                            .setRefusedRows(each.refusedRows());
             each.oldest().ifPresent(id -> outbox.setOldest(ProtoValues.record(id)));
             each.lastError().ifPresent(outbox::setLastError);
             each.oldestPosition().ifPresent(outbox::setOldestPosition);
@@ -214,7 +215,8 @@ final class WireValues {
                 optional(r.hasStopped(), r.getStopped()),
                 r.hasCall() ? Optional.of(call(r.getCall())) : Optional.empty(),
                 r.getDeadLetters(),
-                r.hasRefilled() ? Optional.of(r.getRefilled()) : Optional.empty());
+                r.hasRefilled() ? Optional.of(r.getRefilled()) : Optional.empty(),
+                r.getRefusedRows());
     }
 
     private static WireProto.SnapshotFailure record(SnapshotFailure failure) {

@@ -121,6 +121,10 @@ public final class EffectsMetrics {
                                                 .map(Long::doubleValue)
                                                 .orElse(Double.NaN)),
                         own.gauge(
+                                "ringfence.table.refused.rows",
+                                "Rows that are set aside, because they cannot be written.",
+                                () -> outboxes.apply(name).refusedRows()),
+                        own.gauge(
                                 "ringfence.table.stopped",
                                 "1 while the table waits for an operator to accept its position.",
                                 () -> outboxes.apply(name).stopped().isPresent() ? 1 : 0));

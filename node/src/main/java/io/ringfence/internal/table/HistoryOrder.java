@@ -14,6 +14,8 @@ final class HistoryOrder {
     /** "historid" as a number. */
     private static final long LOCK = 0x686973746f726964L;
 
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
     /** The rows are those of the statement's start, and the sequence is read afterwards. */
     private static final String CHECK =
             """
@@ -70,6 +72,7 @@ final class HistoryOrder {
         throw new SQLException(
                 ("the ids of %s are ahead of their sequence, as after logical replication. Run"
                                 + " GRANT ALL ON SEQUENCE %s TO the nodes' role")
-                        .formatted(history, ids.sequence()));
+                        .formatted(history, ids.sequence()),
+                INSUFFICIENT_PRIVILEGE);
     }
 }

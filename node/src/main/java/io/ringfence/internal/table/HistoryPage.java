@@ -9,7 +9,6 @@ import io.ringfence.entity.internal.encoding.EntityIds;
 import io.ringfence.fence.internal.SqlTimeouts;
 import io.ringfence.protocol.EntryId;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -38,7 +37,7 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
 
     private static final int START_CHARS = 2_000;
 
-    /** The driver holds this many rows at a time. */
+    /** One query reads this many rows. The simple query mode would ignore a fetch size. */
     private static final int FETCHED_ROWS = 8;
 
     /** Each half follows the index on the key and the id. The database cuts large values. */
@@ -55,6 +54,23 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
                    ORDER BY key DESC, id DESC LIMIT %3$s)
                   ORDER BY id DESC LIMIT %3$s) AS page
             ORDER BY id DESC
+            """;
+
+    /**
+     * The state that a decision has left as it was: that after the last earlier change, that before
+     * the next one, or that of the table.
+     */
+    private static final String UNCHANGED =
+            """
+            SELECT left(state::text, %3$s), revision FROM (
+              (SELECT after, after_revision FROM %1$s WHERE key = ? AND id < ? AND after IS NOT NULL
+               ORDER BY id DESC LIMIT 1)
+              UNION ALL
+              (SELECT before, before_revision FROM %1$s WHERE key = ? AND id > ?
+                 AND before IS NOT NULL ORDER BY id LIMIT 1)
+              UNION ALL
+              SELECT state, revision FROM %2$s WHERE key = ?) AS nearest (state, revision)
+            LIMIT 1
             """;
 
     /**
@@ -84,27 +100,52 @@ public record HistoryPage(List<Row> rows, OptionalLong next, Optional<EntryId> a
                         ? "before_revision, after_revision"
                         : "NULL::integer AS before_revision, NULL::integer AS after_revision";
         String query =
-                SELECT.formatted(table.decisions(), VALUE_CHARS_MAX + 1, rowsMax + 1, revisions);
-        try (PreparedStatement statement = sql.prepareStatement(query)) {
-            statement.setString(1, SqlText.key(EntityIds.key(id)));
-            statement.setLong(2, from);
-            statement.setLong(3, from);
-            statement.setArray(4, sql.createArrayOf("text", partitions(id)));
-            statement.setFetchSize(FETCHED_ROWS);
-            List<Row> rows = new ArrayList<>();
-            long chars = 0;
-            try (ResultSet found = statement.executeQuery()) {
-                while (found.next()) {
-                    if (rows.size() == rowsMax || chars >= PAGE_CHARS_MAX) {
-                        return new HistoryPage(rows, OptionalLong.of(found.getLong("id")), at);
-                    }
-                    ObjectNode json = json(found);
-                    rows.add(new Row(found.getLong("id"), json));
-                    chars += json.toString().length();
+                SELECT.formatted(table.decisions(), VALUE_CHARS_MAX + 1, FETCHED_ROWS, revisions);
+        String key = SqlText.key(EntityIds.key(id));
+        String[] partitions = partitions(id);
+        Sql.Row<Row> reader = found -> new Row(found.getLong("id"), json(found));
+        List<Row> rows = new ArrayList<>();
+        ObjectNode unchanged = null;
+        long chars = 0;
+        for (long next = from; ; next = rows.get(rows.size() - 1).id() - 1) {
+            List<Row> some = Sql.query(sql, reader, query, key, next, next, partitions);
+            for (Row each : some) {
+                if (rows.size() == rowsMax || chars >= PAGE_CHARS_MAX) {
+                    return new HistoryPage(rows, OptionalLong.of(each.id()), at);
                 }
+                if (isUnchanged(each.json())) {
+                    if (unchanged == null) unchanged = unchanged(sql, table, key, each.id());
+                    each.json().setAll(unchanged);
+                } else {
+                    unchanged = null;
+                }
+                rows.add(each);
+                chars += each.json().toString().length();
             }
-            return new HistoryPage(rows, OptionalLong.empty(), at);
+            if (some.size() < FETCHED_ROWS) return new HistoryPage(rows, OptionalLong.empty(), at);
         }
+    }
+
+    /** Such a row has only the revision of its state. */
+    private static boolean isUnchanged(ObjectNode row) {
+        return row.has("afterRevision") && row.get("after").isNull();
+    }
+
+    private static ObjectNode unchanged(
+            Connection sql, TableDefinition<?> table, String key, long id) throws SQLException {
+        String query = UNCHANGED.formatted(table.decisions(), table.states(), VALUE_CHARS_MAX + 1);
+        Sql.Row<ObjectNode> reader =
+                row -> {
+                    ObjectNode states = JSON.objectNode();
+                    for (String state : List.of("before", "after")) {
+                        states.set(state, value(row.getString(1)));
+                        states.put(state + "Revision", row.getObject(2, Integer.class));
+                    }
+                    return states;
+                };
+        return Sql.query(sql, reader, query, key, id, key, id, key).stream()
+                .findAny()
+                .orElseGet(JSON::objectNode);
     }
 
     /** The entity's partition among each number of partitions that the group may have had. */

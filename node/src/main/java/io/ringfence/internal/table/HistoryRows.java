@@ -7,16 +7,27 @@ import io.ringfence.entity.internal.encoding.Frames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes the history of a table. A row without a key marks a gap of one partition. Its metadata has
  * {@code partition}, {@code partitions} and {@code since}, which is absent where a history starts.
  */
 final class HistoryRows {
-    /** How many expired rows one transaction deletes. */
-    static final int EXPIRED_MAX = 5_000;
+    /** The places of two columns in a row. */
+    static final int KEY = 0;
+
+    static final int TIME = 2;
+
+    /** How many rows one transaction deletes, unless their stored bytes reach a limit first. */
+    private static final int DELETED_MAX = 5_000;
+
+    private static final int DELETED_BYTES_MAX = 32 << 20;
 
     private static final String CREATE =
             """
@@ -33,33 +44,53 @@ final class HistoryRows {
               ADD IF NOT EXISTS after_revision integer
             """;
 
+    /** A decision that wrote the state that the entity had keeps no copy of it either. */
     private static final String INSERT =
             """
             INSERT INTO %s
               (key, entry, time, command, timer, metadata, events, rejection, before, after, gap,
-               before_revision, after_revision)
+               before_revision, after_revision%s) OVERRIDING SYSTEM VALUE
             SELECT key, entry, time::timestamptz, command, timer, metadata::jsonb, events::jsonb,
-              rejection, before::jsonb, after::jsonb, gap::boolean,
-              before_revision::integer, after_revision::integer
-            FROM unnest(?::text[], ?::text[], ?::text[], ?::text[], ?::text[], ?::text[], ?::text[],
-              ?::text[], ?::text[], ?::text[], ?::text[], ?::text[], ?::text[]) WITH ORDINALITY AS n
-              (key, entry, time, command, timer, metadata, events, rejection, before, after, gap,
-               before_revision, after_revision, i)
+              rejection, CASE WHEN same THEN NULL ELSE b END, CASE WHEN same THEN NULL ELSE a END,
+              gap::boolean, before_revision::integer, after_revision::integer%s
+            FROM unnest(%s) WITH ORDINALITY AS n
+                (key, entry, time, command, timer, metadata, events, rejection, before, after, gap,
+                 before_revision, after_revision%2$s, i),
+              LATERAL (SELECT before::jsonb, after::jsonb OFFSET 0) AS parsed (b, a),
+              LATERAL (SELECT CASE WHEN b = a AND before_revision = after_revision
+                AND NOT gap::boolean THEN b::text = a::text END) AS compared (same)
             ORDER BY i
             """;
 
-    /** Rows are inserted nearly in the order of their times, so the time needs no index. */
-    private static final String EXPIRE =
+    /** A sequence that was moved back may have given the reserved id to another row. */
+    private static final String RESERVED_ID =
             """
-            DELETE FROM %1$s WHERE id = ANY (ARRAY (SELECT id FROM %1$s ORDER BY id LIMIT %2$s))
-              AND time < ?::timestamptz
+            , CASE WHEN EXISTS (SELECT FROM %1$s h WHERE h.id = n.id::bigint)
+              THEN nextval(pg_get_serial_sequence(?, 'id')) ELSE n.id::bigint END
+            """;
+
+    private static final String RESERVE =
+            "SELECT nextval(pg_get_serial_sequence(?, 'id')) FROM generate_series(1, %s) ORDER BY"
+                    + " 1";
+
+    /** Deletes some of the rows that a query finds. Their sizes are known without reading them. */
+    private static final String DELETE =
+            """
+            DELETE FROM %1$s WHERE id = ANY (ARRAY (
+              SELECT id FROM (
+                SELECT id, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) - bytes AS earlier FROM (
+                  SELECT id, time, coalesce(pg_column_size(before), 0)
+                    + coalesce(pg_column_size(after), 0) + coalesce(pg_column_size(events), 0)
+                  FROM %1$s %2$s LIMIT %3$s) AS first (id, time, bytes) %4$s) AS sums
+              WHERE earlier < %5$s))
             """;
 
     /**
      * A state before or after a decision.
      *
-     * @param json null while the entity does not exist
-     * @param revision null then, or if an earlier build has written the state
+     * @param json null while the entity does not exist, or if the decision did not change it
+     * @param revision null while the entity does not exist, or if an earlier build has written the
+     *     state
      */
     record State(String json, String revision) {
         static final State NONE = new State(null, null);
@@ -100,12 +131,44 @@ final class HistoryRows {
     void insert(Connection sql, List<String[]> rows) throws SQLException {
         if (rows.isEmpty()) return;
         HistoryOrder.keep(sql, table.decisions());
-        Sql.update(sql, INSERT.formatted(table.decisions()), Sql.columns(rows));
+        Object[] columns = Sql.columns(rows);
+        Sql.update(sql, INSERT.formatted(table.decisions(), "", "", arrays(columns)), columns);
+    }
+
+    /** The ids for that many rows, which keep their places if they are inserted later. */
+    List<String> reserve(Connection sql, int count) throws SQLException {
+        if (count == 0) return List.of();
+        HistoryOrder.keep(sql, table.decisions());
+        return Sql.query(sql, row -> row.getString(1), RESERVE.formatted(count), table.decisions());
+    }
+
+    /** Takes rows that were set aside with reserved ids. */
+    void insertLate(Connection sql, List<RefusedRows.Taken> late) throws SQLException {
+        if (late.isEmpty()) return;
+        List<String[]> rows = new ArrayList<>();
+        for (RefusedRows.Taken each : late) {
+            String[] row = Arrays.copyOf(each.fields(), each.fields().length + 1);
+            row[row.length - 1] = String.valueOf(each.id());
+            rows.add(row);
+        }
+        Object[] columns = Sql.columns(rows);
+        String id = RESERVED_ID.formatted(table.decisions());
+        Sql.update(
+                sql,
+                INSERT.formatted(table.decisions(), ", id", id, arrays(columns)),
+                Stream.concat(Stream.of(table.decisions()), Stream.of(columns)).toArray());
+    }
+
+    private static String arrays(Object[] columns) {
+        return String.join(", ", Collections.nCopies(columns.length, "?::text[]"));
+    }
+
+    static long chars(String[] row) {
+        return Stream.of(row).mapToLong(field -> field == null ? 0 : field.length()).sum();
     }
 
     /**
-     * @param gap whether earlier decisions of the entity may be missing, and {@code before} stale.
-     *     So is {@code after} then, if the decision changed nothing
+     * @param gap whether earlier decisions of the entity may be missing, and {@code before} stale
      */
     String[] decision(LoggedDecision decision, State before, State after, boolean gap) {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
@@ -178,11 +241,33 @@ final class HistoryRows {
         };
     }
 
-    /** Returns the number of deleted rows. */
-    int expire(Connection sql, long nowMillis) throws SQLException {
-        long oldestMillis = Math.max(0, nowMillis - table.history().orElseThrow().toMillis());
-        return Sql.update(
-                sql, EXPIRE.formatted(table.decisions(), EXPIRED_MAX), time(oldestMillis));
+    /** The time before which rows have expired. Without a history, all have. */
+    long expiredMillis(long nowMillis) {
+        return table.history()
+                .map(retention -> Math.max(0, nowMillis - retention.toMillis()))
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns whether further rows may have expired. Rows are inserted nearly in the order of their
+     * times, so the time needs no index.
+     */
+    boolean expire(Connection sql, long nowMillis) throws SQLException {
+        String oldest = time(expiredMillis(nowMillis));
+        Sql.update(sql, delete(table, "ORDER BY id", "WHERE time < ?::timestamptz"), oldest);
+        // Rows that expire as fast as they arrive wait for the next check.
+        String first = "SELECT time < ?::timestamptz - interval '1 s' FROM %s ORDER BY id LIMIT 1";
+        return Sql.query(sql, row -> row.getBoolean(1), first.formatted(table.decisions()), oldest)
+                .contains(true);
+    }
+
+    /** Deletes some rows of those keys, as a column has them, and returns how many. */
+    static int erase(Connection sql, TableDefinition<?> table, String[] keys) throws SQLException {
+        return Sql.update(sql, delete(table, "WHERE key = ANY (?::text[])", ""), (Object) keys);
+    }
+
+    private static String delete(TableDefinition<?> table, String first, String ofThese) {
+        return DELETE.formatted(table.decisions(), first, DELETED_MAX, ofThese, DELETED_BYTES_MAX);
     }
 
     private static String time(long millis) {

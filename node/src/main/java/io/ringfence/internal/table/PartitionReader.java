@@ -15,10 +15,12 @@ import io.ringfence.protocol.log.Log;
 import io.ringfence.protocol.partition.Handover;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
@@ -192,7 +194,7 @@ final class PartitionReader {
             String id = prefix + SqlText.keyOf(column);
             if (Partition.of(id, partition.count()) == partition.number()) ids.add(id);
         }
-        List<String> absent = new ArrayList<>();
+        Set<String> absent = new HashSet<>();
         while (!ids.isEmpty()) {
             Iterator<Map.Entry<String, byte[]>> rest = entities.from(ids.first());
             // A table that lacks many entities would make one scan arbitrarily long.
@@ -209,6 +211,9 @@ final class PartitionReader {
                 }
             }
         }
-        return absent.stream().map(id -> id.substring(prefix.length())).toList();
+        return columns.stream()
+                .map(SqlText::keyOf)
+                .filter(key -> absent.contains(prefix + key))
+                .toList();
     }
 }

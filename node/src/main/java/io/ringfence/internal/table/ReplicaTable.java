@@ -10,6 +10,7 @@ import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.context.PublishedState;
 import io.ringfence.internal.context.TableLag;
 import io.ringfence.internal.delivery.LeaderTaskRunner;
+import io.ringfence.internal.table.RefusedRows.Summary;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import java.util.Optional;
@@ -19,11 +20,11 @@ public final class ReplicaTable {
     /**
      * @param position null until the database has been read
      */
-    private record Known(EntryId token, long sinceMillis, TablePosition position) {}
+    private record Known(EntryId token, long sinceMillis, TablePosition position, Summary aside) {}
 
     private final GroupContext shared;
     private final TableRelease release;
-    private volatile Known known = new Known(EntryId.ZERO, 0, null);
+    private volatile Known known = new Known(EntryId.ZERO, 0, null, Summary.NONE);
 
     private ReplicaTable(GroupContext shared, TableRelease release) {
         this.shared = shared;
@@ -46,7 +47,7 @@ public final class ReplicaTable {
         shared.effects().addTable(name, own::lag);
         LeaderTask task =
                 leadership -> {
-                    own.record(leadership, null);
+                    own.record(leadership, null, Summary.NONE);
                     new TableFollower<>(
                                     shared,
                                     requester,
@@ -55,7 +56,7 @@ public final class ReplicaTable {
                                     release,
                                     partition,
                                     leadership,
-                                    position -> own.record(leadership, position))
+                                    (position, aside) -> own.record(leadership, position, aside))
                             .run();
                 };
         Registration running =
@@ -70,10 +71,10 @@ public final class ReplicaTable {
         };
     }
 
-    private void record(LeaderTask.Leadership leadership, TablePosition position) {
+    private void record(LeaderTask.Leadership leadership, TablePosition position, Summary aside) {
         if (!leadership.isActive()) return;
         long nowMillis = shared.published().timeMillis(shared.clock().moment());
-        known = new Known(leadership.token(), nowMillis, position);
+        known = new Known(leadership.token(), nowMillis, position, aside);
     }
 
     private TableLag lag() {
@@ -85,6 +86,12 @@ public final class ReplicaTable {
         if (now.position() == null) return TableLag.unknown(now.sinceMillis());
         if (release.owesRefill(now.position())) return TableLag.unknown(Long.MAX_VALUE);
         Index applied = published.applied().at();
-        return now.position().lag(applied, published.replica().orElseThrow().state().log());
+        TableLag lag = now.position().lag(applied, published.replica().orElseThrow().state().log());
+        Summary aside = now.aside();
+        if (aside.waiting() && lag.entries() == 0) {
+            Optional<EntryId> last = Optional.of(now.position().entry());
+            lag = new TableLag(1, last, now.position().progress().stampMillis(), Optional.empty());
+        }
+        return aside.refused() == 0 ? lag : lag.refusing(aside.refused(), aside.text());
     }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * How this release writes a kind's states to a table while one shape is active: in the revision and
@@ -29,6 +30,11 @@ final class RowFormat<S> {
      * @param unreadable why the JSON is as stored, or why the handler cannot get the value
      */
     record Row<S>(String json, int revision, Optional<S> value, Optional<String> unreadable) {}
+
+    private static final String NUL = "\\u0000";
+
+    /** In JSON. An escaped backslash starts no further escape. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(\\\\|u0000)");
 
     private final Kind<S, ?, ?, ?> kind;
     private final boolean handled;
@@ -113,11 +119,28 @@ final class RowFormat<S> {
             shown = new RevisedJson(revision, writer.encode(state));
             Optional<S> value =
                     handled
-                            ? Optional.of(kind.states().migrated(id, revision, state))
+                            ? Optional.of(
+                                    kind.states()
+                                            .migrated(id, revision, withoutNul(id, shown, state)))
                             : Optional.empty();
             return row(shown, value, Optional.empty());
         } catch (RuntimeException e) {
             return row(shown, Optional.empty(), Optional.of(SqlText.text(FailureText.part(e))));
+        }
+    }
+
+    /** The handler could not write a NUL, so it gets the texts that the row has. */
+    private Object withoutNul(String id, RevisedJson written, Object state) {
+        String json = Frames.text(written.json());
+        if (!json.contains(NUL)) return state;
+        String replaced =
+                ESCAPE.matcher(json)
+                        .replaceAll(escape -> escape.group().equals(NUL) ? "\uFFFD" : "$0");
+        try {
+            return kind.states()
+                    .upTo(revision, id, new RevisedJson(revision, Frames.bytes(replaced)));
+        } catch (RuntimeException requiresItsNul) {
+            return state;
         }
     }
 

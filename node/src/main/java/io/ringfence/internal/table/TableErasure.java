@@ -18,7 +18,7 @@ import java.util.Set;
  * 0083). Used by one thread at a time.
  */
 public final class TableErasure {
-    /** Enough for a long history. The table's follower needs none of the rows that this locks. */
+    /** Enough to analyze a long history. */
     private static final SqlTimeouts TIMEOUTS = new SqlTimeouts(Duration.ofMinutes(5));
 
     /** The application may have a table of that name, if the table never had a history. */
@@ -71,7 +71,7 @@ public final class TableErasure {
     public List<String> attempt(List<EntryId> purged, List<String> followed) {
         try {
             table = database.inTransaction(table::located);
-            if (!database.inTransaction(sql -> hasPassed(sql, purged))) {
+            if (!database.inTransaction(sql -> hasPassed(sql, purged) && !awaitsAttempt(sql))) {
                 return List.of("the table " + table.name() + " to catch up");
             }
             remaining.addAll(database.inTransaction(sql -> abandoned(sql, followed)));
@@ -94,8 +94,38 @@ public final class TableErasure {
         return true;
     }
 
+    /** A deletion that is set aside has replaced the refused state, but is not written yet. */
+    private boolean awaitsAttempt(Connection sql) throws SQLException {
+        return !refused(sql, "SELECT key FROM %s AND id = 0 AND attempts = 0").isEmpty();
+    }
+
+    /** Runs a statement on the rows of the keys that are set aside, and returns its one column. */
+    private List<String> refused(Connection sql, String statement) throws SQLException {
+        String name = RefusedRows.nameOf(table);
+        if (!RefusedRows.isInUse(sql, table)) return List.of();
+        String rows = name + " WHERE table_name = ? AND key = ANY (?::text[])";
+        Sql.Row<String> reader = row -> row.getString(1);
+        return Sql.query(sql, reader, statement.formatted(rows), table.name(), keysOf(kind));
+    }
+
+    /** Runs before the history's rows are deleted, because these rows are on their way there. */
+    private void eraseRefused() throws SQLException {
+        String name = RefusedRows.nameOf(table);
+        if (!database.inTransaction(sql -> RefusedRows.isInUse(sql, table))) return;
+        String delete = "WITH d AS (DELETE FROM %s AND id > 0 RETURNING 1) SELECT count(*) FROM d";
+        historyRows += Long.parseLong(database.inTransaction(sql -> refused(sql, delete)).get(0));
+        String left = "SELECT coalesce(error, 'none yet') FROM %s LIMIT 1";
+        for (String error : database.inTransaction(sql -> refused(sql, left))) {
+            remaining.add(
+                    "the table %s refuses the change of one of the keys. Correct its error: %s"
+                            .formatted(table.name(), error));
+        }
+        resample(name, RefusedRows.TABLE);
+    }
+
     /** An earlier release may have had a history, so this ignores the table's options. */
     private void erase() throws SQLException {
+        eraseRefused();
         if (database.inTransaction(sql -> hasRows(sql, table.states(), kind))) {
             remaining.add(
                     ("the table %s has a row with one of the keys. Unless a command has created the"
@@ -105,9 +135,12 @@ public final class TableErasure {
         resample(table.states(), table.name());
         String history = table.name() + TableDefinition.HISTORY;
         if (database.inTransaction(sql -> isHistory(sql, table.decisions()))) {
-            String delete = "DELETE FROM " + table.decisions() + " WHERE key = ANY (?::text[])";
-            historyRows +=
-                    database.inTransaction(sql -> Sql.update(sql, delete, (Object) keysOf(kind)));
+            String[] keys = keysOf(kind);
+            int deleted;
+            do {
+                deleted = database.inTransaction(sql -> HistoryRows.erase(sql, table, keys));
+                historyRows += deleted;
+            } while (deleted > 0);
             resample(table.decisions(), history);
         }
         if (database.inTransaction(sql -> finds(sql, SAMPLED_REFILLS, table.positions()))) {
@@ -129,6 +162,12 @@ public final class TableErasure {
         String query = SIBLINGS.formatted(table.positions());
         for (Sibling each : Sql.query(sql, reader, query, table.name())) {
             if (followed.contains(each.name())) continue;
+            String refused = RefusedRows.nameOf(table);
+            if (RefusedRows.isInUse(sql, table)) {
+                // The application does not know of these rows, so it would not drop them.
+                String delete = "DELETE FROM %s WHERE table_name = ? AND key = ANY (?::text[])";
+                Sql.update(sql, delete.formatted(refused), each.name(), keysOf(each.kind()));
+            }
             TableNames found = TableNames.of(sql, each.name());
             List<String> names = new ArrayList<>();
             if (Sql.exists(sql, found.states()) && hasRows(sql, found.states(), each.kind())) {

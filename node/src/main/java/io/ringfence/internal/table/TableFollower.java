@@ -12,7 +12,6 @@ import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
 import io.ringfence.internal.delivery.DeliveryRun;
 import io.ringfence.internal.delivery.HandlerCalls;
-import io.ringfence.outbox.internal.HandlerTransaction;
 import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.effects.Backoff;
 import io.ringfence.protocol.effects.StateUnavailable;
@@ -23,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +54,15 @@ final class TableFollower<S> {
     /** Beside live writes, the pages of a refill get one in this many parts of the time. */
     private static final int REFILL_SHARE = 3;
 
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The position is not the expected one, so the transaction has written nothing. */
+    private static final class Moved extends RuntimeException {
+        Moved() {
+            super(null, null, false, false);
+        }
+    }
+
     private final GroupContext shared;
     private final GroupEffects effects;
     private final TableDefinition<S> table;
@@ -63,7 +71,7 @@ final class TableFollower<S> {
     private final Kind<S, ?, ?, ?> kind;
     private final TableRelease release;
     private final LeaderTask.Leadership leadership;
-    private final Consumer<TablePosition> written;
+    private final BiConsumer<TablePosition, RefusedRows.Summary> written;
     private final PartitionReader reader;
     private final HandlerCalls calls;
     private final DeliveryRun run;
@@ -72,6 +80,7 @@ final class TableFollower<S> {
     private TablePositions positions;
 
     private TableRows<S> rows;
+    private RowWriter<S> writer;
 
     /** What the database has; null if it has to be read. */
     private TablePosition position;
@@ -84,9 +93,10 @@ final class TableFollower<S> {
     private long checkNanos = System.nanoTime();
     private long pageNanos = System.nanoTime();
     private long indexOfLastPage;
+    private long warningNanos = System.nanoTime();
 
     /**
-     * @param written gets each position that the database is known to have
+     * @param written gets each position that the database is known to have, and what is set aside
      */
     TableFollower(
             GroupContext shared,
@@ -96,7 +106,7 @@ final class TableFollower<S> {
             TableRelease release,
             Partition partition,
             LeaderTask.Leadership leadership,
-            Consumer<TablePosition> written) {
+            BiConsumer<TablePosition, RefusedRows.Summary> written) {
         this.shared = shared;
         this.effects = shared.effects();
         this.table = table;
@@ -126,7 +136,10 @@ final class TableFollower<S> {
         try {
             if (position == null || release.owesRefill(position)) open();
             else if (System.nanoTime() - checkNanos >= 0) check();
+            else if (position.refusing() && System.nanoTime() - writer.retryNanos() >= 0) retry();
             else follow();
+        } catch (Moved e) {
+            position = null;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TableClaim.Foreign foreign) stop(foreign);
             else failed(e.getCause());
@@ -141,8 +154,8 @@ final class TableFollower<S> {
         EntryId token = leadership.token();
         boolean history = table.history().isPresent();
         format = new RowFormat<>(table, kind, shared.types().release(), reader.shape(token));
-        var writer = release.writer(format.layout());
-        TableClaim claim = reader.claim(token, writer, history, effects.isAccepted(name));
+        var own = release.writer(format.layout());
+        TableClaim claim = reader.claim(token, own, history, effects.isAccepted(name));
         Optional<TablePosition> stored = locate(claim);
         if (stored.isEmpty()) return;
         TablePosition found = stored.get();
@@ -157,11 +170,7 @@ final class TableFollower<S> {
         Optional<Integer> revision = format.revisionAt(found);
         call("its columns", sql -> rows.addRevisions(sql, revision));
         TableClaim.Resumed resumed = claim.resume(found);
-        TablePosition next = resumed.position();
-        if (!next.equals(stored.get())
-                && !replace(stored.get(), next, "its position", sql -> markGap(sql, resumed))) {
-            return;
-        }
+        TablePosition next = resume(stored.get(), found, resumed);
         if (next.refill() != null && !next.refill().equals(found.refill())) logRefill(found, next);
         advanced(next);
         // A handler's failure stays in the status until a batch is written.
@@ -173,13 +182,32 @@ final class TableFollower<S> {
         TablePositions former = positions;
         TableDefinition<S> located = table.at(call("its schema", sql -> former.locate(sql, claim)));
         positions = former.of(located);
-        rows = new TableRows<>(located, kind);
+        rows = new TableRows<>(located, kind, partition.count());
+        var refused = new RefusedRows(located, kind.name(), partition);
+        writer = new RowWriter<>(rows, refused, positions, format, this::locked);
         return call(
                 "its position",
                 sql -> {
                     positions.create(sql, rows);
                     positions.prepare(sql, claim, rows);
                     return lock(sql, claim.owner());
+                });
+    }
+
+    private TablePosition resume(
+            TablePosition stored, TablePosition found, TableClaim.Resumed resumed)
+            throws ExecutionException, InterruptedException {
+        RowWriter<S> used = writer;
+        return locked(
+                stored,
+                resumed.position().owner(),
+                "its position",
+                sql -> {
+                    TablePosition next = used.resume(sql, found, resumed.position());
+                    if (next.equals(stored)) return next;
+                    markGap(sql, resumed);
+                    positions.write(sql, next);
+                    return next;
                 });
     }
 
@@ -208,38 +236,67 @@ final class TableFollower<S> {
         return positions.lock(sql, owner, leadership.epoch(), effects.nextAttempt());
     }
 
-    /** Writes rows and their position together. Returns false if the position was another one. */
-    private boolean replace(
-            TablePosition from, TablePosition to, String subject, HandlerTransaction.Work work)
+    private <T> T locked(String subject, FenceTable.Work<T> work)
             throws ExecutionException, InterruptedException {
-        boolean expected =
-                call(
-                        subject,
-                        sql -> {
-                            if (!lock(sql, to.owner()).equals(Optional.of(from))) return false;
-                            work.on(sql);
-                            if (!to.equals(from)) positions.write(sql, to);
-                            return true;
-                        });
-        if (!expected) position = null;
-        return expected;
+        return locked(position, position.owner(), subject, work);
+    }
+
+    /** Runs the work while the position is locked. Throws {@link Moved}. */
+    private <T> T locked(
+            TablePosition expected, String owner, String subject, FenceTable.Work<T> work)
+            throws ExecutionException, InterruptedException {
+        FenceTable.Work<Optional<T>> guarded =
+                sql ->
+                        lock(sql, owner).equals(Optional.of(expected))
+                                ? Optional.of(work.on(sql))
+                                : Optional.empty();
+        return call(subject, guarded).orElseThrow(Moved::new);
     }
 
     private void check() throws ExecutionException, InterruptedException {
         checkNanos = System.nanoTime() + CHECK_NANOS;
-        if (!replace(position, position, "its position", sql -> {})) return;
+        locked("its position", sql -> true);
         if (table.history().isEmpty() || partition.number() > 0) return;
-        long nowMillis = shared.published().timeMillis(shared.clock().moment());
-        int expired =
-                call("the expiry of its history", sql -> rows.history().expire(sql, nowMillis));
+        long nowMillis = nowMillis();
         // New decisions get their turn between the batches.
-        if (expired > HistoryRows.EXPIRED_MAX / 2) {
+        if (call("the expiry of its history", sql -> rows.history().expire(sql, nowMillis))) {
             checkNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(QUIET_PAUSE_MILLIS);
         }
     }
 
+    private long nowMillis() {
+        return shared.published().timeMillis(shared.clock().moment());
+    }
+
+    private void retry() throws ExecutionException, InterruptedException {
+        Optional<String> error = writer.retry(rows.history().expiredMillis(nowMillis()));
+        TablePosition next = position.refusing(writer.summary().rows() > 0);
+        if (!next.equals(position)) {
+            locked(
+                    "its position",
+                    sql -> {
+                        positions.write(sql, next);
+                        return true;
+                    });
+        }
+        advanced(next);
+        if (failures == 0 || isIdle()) succeeded();
+        if (error.isEmpty() || System.nanoTime() - warningNanos < 0) return;
+        warningNanos = System.nanoTime() + WARNING_PAUSE_NANOS;
+        LOG.warn(
+                "the table {} of group {} has set aside a row that is refused: {}",
+                table.name(),
+                shared.group(),
+                oneLine(error.get()));
+    }
+
+    private static String oneLine(String text) {
+        return text.replaceAll("[\\p{Cc}\\v]", " ");
+    }
+
     private boolean isIdle() {
         return position.refill() == null
+                && !writer.summary().waiting()
                 && !shared.published().applied().at().isAfter(position.entry().index());
     }
 
@@ -250,6 +307,9 @@ final class TableFollower<S> {
         if (!pages) {
             long waitNanos = (refill == null ? checkNanos : pageNanos) - startNanos;
             if (position.code() == null) waitNanos = Math.min(waitNanos, ROLLOUT_CHECK_NANOS);
+            if (position.refusing()) {
+                waitNanos = Math.min(waitNanos, writer.retryNanos() - startNanos);
+            }
             if (!shared.published()
                     .awaitState(position.entry().index().next(), Duration.ofNanos(waitNanos))) {
                 return;
@@ -259,19 +319,14 @@ final class TableFollower<S> {
         if (pages && refill.sweeps()) {
             page = Optional.of(call("its keys", sql -> rows.keysAfter(sql, refill.after())));
         }
-        Batch batch =
+        Batch read =
                 reader.read(leadership.token(), position, format.active(), entriesMax, page)
                         .orElse(null);
-        if (batch == null) {
+        if (read == null) {
             position = null;
             return;
         }
-        // An abandoned call may still run after the next format is chosen.
-        RowFormat<S> used = format;
-        String subject = "the entries up to " + batch.to().entry();
-        if (!replace(batch.from(), batch.to(), subject, sql -> rows.write(sql, batch, used))) {
-            return;
-        }
+        Batch batch = writer.write(read);
         entriesMax = (int) Math.min(2L * entriesMax, Integer.MAX_VALUE);
         advanced(batch.to());
         succeeded();
@@ -295,7 +350,7 @@ final class TableFollower<S> {
 
     private void advanced(TablePosition to) {
         position = to;
-        written.accept(to);
+        written.accept(to, writer.summary());
     }
 
     private <T> T call(String subject, FenceTable.Work<T> work)
@@ -337,7 +392,7 @@ final class TableFollower<S> {
                     "the table {} of group {} cannot be written, and is tried again: {}",
                     table.name(),
                     shared.group(),
-                    why.replaceAll("[\\p{Cc}\\v]", " "),
+                    oneLine(why),
                     failures == 1 ? cause : null);
         }
         pause(Math.min(Backoff.DEFAULT.millisAfter(failures), RETRY_MILLIS_MAX));
@@ -345,7 +400,13 @@ final class TableFollower<S> {
 
     private void succeeded() {
         failures = 0;
-        effects.succeeded(name);
+        int refusals = writer.refusalsInARow();
+        if (refusals == 0) {
+            effects.succeeded(name);
+            return;
+        }
+        String why = "the database has refused the last %s rows, and accepted none: %s";
+        effects.failed(name, refusals, why.formatted(refusals, writer.summary().text()));
     }
 
     private static void pause(long millis) throws InterruptedException {

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param code the {@link ReleaseCode} that has written or is comparing all rows; null if unknown
  * @param history whether the decisions up to here were written to the history
  * @param refill null unless one is running
+ * @param refusing whether the partition has {@link RefusedRows}. An earlier build drops this
  */
 record TablePosition(
         String owner,
@@ -25,7 +26,8 @@ record TablePosition(
         String code,
         boolean history,
         Progress progress,
-        Refill refill) {
+        Refill refill,
+        boolean refusing) {
     /** What the table had when the positions of its partitions were created. */
     enum Start {
         /** No rows, so even the oldest entries of the log take none back in time. */
@@ -51,17 +53,43 @@ record TablePosition(
         }
     }
 
+    TablePosition(
+            String owner,
+            Start start,
+            int partitions,
+            String layout,
+            String code,
+            boolean history,
+            Progress progress,
+            Refill refill) {
+        this(owner, start, partitions, layout, code, history, progress, refill, false);
+    }
+
+    TablePosition refusing(boolean has) {
+        return new TablePosition(
+                owner, start, partitions, layout, code, history, progress, refill, has);
+    }
+
     EntryId entry() {
         return EntryId.of(progress.epoch(), progress.index());
     }
 
     TablePosition with(Progress next, Refill running) {
-        return new TablePosition(owner, start, partitions, layout, code, history, next, running);
+        return new TablePosition(
+                owner, start, partitions, layout, code, history, next, running, refusing);
     }
 
     TablePosition writtenBy(String otherLayout, String otherCode) {
         return new TablePosition(
-                owner, start, partitions, otherLayout, otherCode, history, progress, refill);
+                owner,
+                start,
+                partitions,
+                otherLayout,
+                otherCode,
+                history,
+                progress,
+                refill,
+                refusing);
     }
 
     /** See {@link Refill#and}. Any other refill does the work of a conversion, and replaces it. */

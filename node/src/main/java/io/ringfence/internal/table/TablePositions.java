@@ -121,7 +121,7 @@ public final class TablePositions {
         }
     }
 
-    private static void serialize(Connection sql) throws SQLException {
+    static void serialize(Connection sql) throws SQLException {
         SearchPath.lockSchema(sql, LOCK);
     }
 
@@ -260,6 +260,7 @@ public final class TablePositions {
                         .filter(position -> position.hasPassed(at))
                         .findAny();
         if (passed.isEmpty()) return false;
+        if (passed.get().refusing() && RefusedRows.hasChange(sql, table, key)) return false;
         // A command that changes nothing, or that is a retry, leaves a stale row as it is.
         Refill refill = passed.get().refill();
         return refill == null || !refill.doubts(key, TableRows.changedMillis(sql, table, key));

@@ -1,22 +1,24 @@
 package io.ringfence.internal.table;
 
-import io.ringfence.entity.internal.EntityRange;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.ringfence.entity.internal.Kind;
 import io.ringfence.internal.table.HistoryRows.State;
 import io.ringfence.outbox.internal.HandlerTransaction;
+import io.ringfence.outbox.internal.Transactions;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** Writes batches to a table of states and to its history, and calls its handler. */
+/** Reads and writes a table of states, and calls its handler. */
 final class TableRows<S> {
     private static final String CREATE =
             """
@@ -46,52 +48,84 @@ final class TableRows<S> {
               revision = excluded.revision, changed_at = excluded.changed_at
             """;
 
-    /**
-     * The subqueries see the rows as they were before the statement. As jsonb, 12.5 would equal
-     * 12.50.
-     */
-    private static final String FILL =
+    /** As jsonb, 12.5 would equal 12.50. */
+    private static final String DIFFERING =
             """
-            INSERT INTO %1$s AS t (key, state, revision, unreadable)
-            SELECT key, state::jsonb, revision::integer, unreadable
-            FROM unnest(?::text[], ?::text[], ?::text[], ?::text[])
-              AS n (key, state, revision, unreadable)
+            SELECT key FROM unnest(?::text[], ?::text[], ?::text[], ?::text[], ?::text[])
+              AS n (key, state, revision, unreadable, at)
             WHERE (SELECT o.state::text = n.state::jsonb::text AND o.revision = n.revision::integer
                      AND o.unreadable IS NOT DISTINCT FROM n.unreadable
-                   FROM %1$s o WHERE o.key = n.key) IS NOT TRUE
-            ON CONFLICT (key) DO UPDATE
-            SET state = excluded.state, unreadable = excluded.unreadable,
-              revision = excluded.revision, changed_at = %2$s
-            RETURNING t.key, %3$s
+                   FROM %s o WHERE o.key = n.key) IS NOT TRUE
             """;
 
+    /** Reads one key after the other, so that the database stops where the limit is reached. */
+    private static final String READ =
+            """
+            WITH RECURSIVE given (keys) AS (SELECT ?::jsonb),
+              known (i, bytes, state, revision, changed, aside) AS (
+                SELECT 0, 0, NULL::text COLLATE "C", 0, 0::bigint, false
+                UNION ALL
+                SELECT i + 1, bytes + coalesce(octet_length(o.state), 0), o.*
+                FROM known, LATERAL (SELECT (TABLE given) -> i ->> 0, (TABLE given) -> i ->> 1)
+                    AS n (k, whole)
+                  LEFT JOIN LATERAL (%s ORDER BY 4 DESC LIMIT 1) AS o ON true
+                WHERE i < %s AND bytes < %s)
+            SELECT state, revision, coalesce(changed, -1), aside FROM known WHERE i > 0 ORDER BY i
+            """;
+
+    private static final String READ_ROW =
+            """
+            SELECT CASE WHEN n.whole::boolean THEN t.state::text END AS state, t.revision, %s, false
+            FROM %s t WHERE t.key = n.k
+            """;
+
+    private static final String READ_SET_ASIDE =
+            """
+            UNION ALL
+            SELECT CASE WHEN n.whole::boolean THEN fields[2] END, fields[3]::integer, r.changed, true
+            FROM %s r WHERE table_name = '%s' AND key = n.k AND id = 0
+            """;
+
+    /** For the rows of one transaction, and again for those that it reads. */
+    private static final int CHARS = 4 << 20;
+
+    private static final int CHARS_MIN = 256 << 10;
+
     /**
-     * A state as the table has it.
+     * The last state that the table has got for a key.
      *
+     * @param state without its JSON, unless that was requested
      * @param changedMillis as {@link Refill#doubts} takes it
+     * @param setAside whether it is among the {@link RefusedRows}
      */
-    private record Known(State state, long changedMillis) {
-        static final Known ABSENT = new Known(State.NONE, -1);
+    record Known(State state, long changedMillis, boolean setAside) {
+        boolean exists() {
+            return changedMillis >= 0;
+        }
     }
 
-    /** A new state, or a deletion. */
-    private record Change<S>(Optional<RowFormat.Row<S>> row, long stampMillis) {
-        State state() {
-            return row.map(r -> new State(r.json(), String.valueOf(r.revision())))
-                    .orElse(State.NONE);
-        }
-
-        String unreadable() {
-            return row.flatMap(RowFormat.Row::unreadable).orElse(null);
-        }
+    /** Statements in the current transaction. */
+    interface Statements {
+        void run() throws SQLException;
     }
 
     private final TableDefinition<S> table;
     private final HistoryRows history;
+    private final int charsMax;
 
-    TableRows(TableDefinition<S> table, Kind<S, ?, ?, ?> kind) {
+    TableRows(TableDefinition<S> table, Kind<S, ?, ?, ?> kind, int partitions) {
         this.table = table;
         this.history = new HistoryRows(table, kind);
+        this.charsMax = Math.max(CHARS_MIN, CHARS / partitions);
+    }
+
+    TableDefinition<S> table() {
+        return table;
+    }
+
+    /** The size of one partition's transaction. */
+    int charsMax() {
+        return charsMax;
     }
 
     HistoryRows history() {
@@ -132,7 +166,7 @@ final class TableRows<S> {
         return lacks;
     }
 
-    private boolean hasHistory() {
+    boolean hasHistory() {
         return table.history().isPresent();
     }
 
@@ -164,213 +198,105 @@ final class TableRows<S> {
                 after);
     }
 
-    void write(Connection sql, Batch batch, RowFormat<S> format) throws SQLException {
-        List<String[]> decisions = new ArrayList<>();
-        Map<String, Change<S>> changes =
-                hasHistory()
-                        ? explain(sql, batch, format, decisions)
-                        : lastChanges(batch.decisions(), format);
-        put(sql, changes);
-        Refill refill = batch.from().refill();
-        boolean marks = hasHistory() && refill != null && refill.findsChanges();
-        delete(sql, batch.swept(), marks)
-                .forEach(
-                        (key, before) -> {
-                            changes.put(key, deletion(0));
-                            if (marks) {
-                                decisions.add(history.gap(batch.to(), key, before, State.NONE));
-                            }
-                        });
-        if (!batch.filled().isEmpty()) {
-            Map<String, Change<S>> page = new LinkedHashMap<>();
-            for (EntityRange.Item each : batch.filled()) {
-                page.put(each.key(), change(format, each.key(), each.state(), 0));
-            }
-            Map<String, State> differing = fill(sql, page, refill.findsChanges(), marks);
-            page.forEach(
-                    (key, change) -> {
-                        boolean differs = differing.containsKey(key);
-                        if (differs || refill.rewrites()) changes.put(key, change);
-                        if (differs && marks) {
-                            State before = differing.get(key);
-                            decisions.add(history.gap(batch.to(), key, before, change.state()));
-                        }
-                    });
-        }
-        history.insert(sql, decisions);
-        handle(sql, changes);
-    }
-
-    /** Decodes only the last state of each entity. */
-    private Map<String, Change<S>> lastChanges(
-            List<LoggedDecision> decisions, RowFormat<S> format) {
-        Map<String, LoggedDecision> last = new LinkedHashMap<>();
-        for (LoggedDecision each : decisions) {
-            if (each.state().isPresent()) last.put(each.key(), each);
-        }
-        Map<String, Change<S>> changes = new LinkedHashMap<>();
-        last.forEach((key, each) -> changes.put(key, change(format, each)));
-        return changes;
-    }
-
-    /** Adds a row of the history for each decision. The log has only the states after them. */
-    private Map<String, Change<S>> explain(
-            Connection sql, Batch batch, RowFormat<S> format, List<String[]> rows)
-            throws SQLException {
-        Map<String, Change<S>> changes = new LinkedHashMap<>();
-        List<String> keys = batch.decisions().stream().map(LoggedDecision::key).distinct().toList();
-        Map<String, Known> known = read(sql, keys);
-        Refill refill = batch.from().refill();
-        for (LoggedDecision each : batch.decisions()) {
-            Known before = known.getOrDefault(each.key(), Known.ABSENT);
-            boolean gap = refill != null && refill.doubts(each.key(), before.changedMillis());
-            State after = before.state();
-            if (each.state().isPresent()) {
-                Change<S> change = change(format, each);
-                changes.put(each.key(), change);
-                after = change.state();
-                known.put(each.key(), new Known(after, Long.MAX_VALUE));
-            }
-            rows.add(history.decision(each, before.state(), after, gap));
-        }
-        return changes;
-    }
-
-    private Change<S> change(RowFormat<S> format, LoggedDecision decision) {
-        return change(
-                format, decision.key(), decision.state().orElseThrow(), decision.stampMillis());
-    }
-
-    private Change<S> change(RowFormat<S> format, String key, byte[] stored, long stampMillis) {
-        if (stored.length == 0) return deletion(stampMillis);
-        return new Change<>(Optional.of(format.row(key, stored)), stampMillis);
-    }
-
-    private Change<S> deletion(long stampMillis) {
-        return new Change<>(Optional.empty(), stampMillis);
-    }
-
     /** As {@link Refill#doubts} takes it. It also reads the table of an earlier build. */
     static long changedMillis(Connection sql, TableDefinition<?> table, String key)
             throws SQLException {
         String query = "SELECT %s FROM %s WHERE key = ?".formatted(CHANGED_MILLIS, table.states());
         return Sql.query(sql, row -> row.getLong(1), query, SqlText.key(key)).stream()
                 .findAny()
-                .orElse(Known.ABSENT.changedMillis());
+                .orElse(-1L);
     }
 
-    private Map<String, Known> read(Connection sql, List<String> keys) throws SQLException {
-        Map<String, Known> known = new HashMap<>();
-        if (keys.isEmpty()) return known;
-        String query =
-                "SELECT key, state, revision, "
-                        + CHANGED_MILLIS
-                        + " FROM %s WHERE key = ANY (?::text[])";
-        Sql.Row<Map.Entry<String, Known>> reader =
+    /**
+     * Reads the first of those keys, as many as fit the limit, and at least one.
+     *
+     * @param keys each with whether its JSON is needed
+     * @param refusing whether some may be set aside
+     */
+    Map<String, Known> read(Connection sql, Map<String, Boolean> keys, boolean refusing)
+            throws SQLException {
+        if (keys.isEmpty()) return Map.of();
+        ArrayNode given = JsonNodeFactory.instance.arrayNode();
+        keys.forEach((key, whole) -> given.addArray().add(SqlText.key(key)).add(whole));
+        String source = READ_ROW.formatted(CHANGED_MILLIS, table.states());
+        if (refusing) source += READ_SET_ASIDE.formatted(RefusedRows.nameOf(table), table.name());
+        Sql.Row<Known> reader =
                 row ->
-                        Map.entry(
-                                SqlText.keyOf(row.getString(1)),
-                                new Known(state(row), row.getLong(4)));
-        for (var each : Sql.query(sql, reader, query.formatted(table.states()), column(keys))) {
-            known.put(each.getKey(), each.getValue());
+                        new Known(
+                                new State(row.getString(1), row.getString(2)),
+                                row.getLong(3),
+                                row.getBoolean(4));
+        String query = READ.formatted(source, keys.size(), charsMax);
+        Map<String, Known> known = new HashMap<>();
+        Iterator<String> order = keys.keySet().iterator();
+        for (Known each : Sql.query(sql, reader, query, given.toString())) {
+            known.put(order.next(), each);
         }
         return known;
     }
 
-    private void put(Connection sql, Map<String, Change<S>> changes) throws SQLException {
-        List<String[]> rows = new ArrayList<>();
-        List<String> deleted = new ArrayList<>();
-        changes.forEach(
-                (key, change) -> {
-                    if (change.row().isEmpty()) {
-                        deleted.add(key);
-                        return;
-                    }
-                    String at = Instant.ofEpochMilli(change.stampMillis()).toString();
-                    State state = change.state();
-                    rows.add(
-                            new String[] {
-                                SqlText.key(key),
-                                state.json(),
-                                state.revision(),
-                                change.unreadable(),
-                                at
-                            });
-                });
-        if (!rows.isEmpty()) Sql.update(sql, PUT.formatted(table.states()), Sql.columns(rows));
-        delete(sql, deleted, false);
-    }
-
-    /** Returns the keys of the deleted rows, with their states if those are wanted. */
-    private Map<String, State> delete(Connection sql, List<String> keys, boolean withStates)
-            throws SQLException {
-        if (keys.isEmpty()) return Map.of();
-        String command = "DELETE FROM %s WHERE key = ANY (?::text[]) RETURNING key, %s";
-        return returned(
-                sql,
-                command.formatted(table.states(), withStates ? "state, revision" : "NULL, NULL"),
-                column(keys));
+    /** The keys of those states that the table does not have as they are. */
+    Set<String> differing(Connection sql, List<RowChange<S>> page) throws SQLException {
+        if (page.isEmpty()) return Set.of();
+        Sql.Row<String> reader = row -> SqlText.keyOf(row.getString(1));
+        String query = DIFFERING.formatted(table.states());
+        return new HashSet<>(Sql.query(sql, reader, query, columns(page)));
     }
 
     /**
-     * Returns the keys of the rows that differed, with their former states if those are wanted.
+     * Deletes first, because another key may have taken over a unique value.
      *
-     * @param missed whether the entities may have changed at an unknown time
+     * @param decisions writes the history, which the handler may read
      */
-    private Map<String, State> fill(
-            Connection sql, Map<String, Change<S>> page, boolean missed, boolean withStates)
+    void write(Connection sql, List<RowChange<S>> changes, Statements decisions)
             throws SQLException {
-        List<String[]> rows = new ArrayList<>();
-        page.forEach(
-                (key, change) -> {
-                    State state = change.state();
-                    rows.add(
-                            new String[] {
-                                SqlText.key(key),
-                                state.json(),
-                                state.revision(),
-                                change.unreadable()
-                            });
-                });
-        String row = " FROM " + table.states() + " o WHERE o.key = t.key)";
-        String former = "(SELECT state" + row + ", (SELECT revision" + row;
-        String command =
-                FILL.formatted(
-                        table.states(),
-                        missed ? "NULL" : "t.changed_at",
-                        withStates ? former : "NULL, NULL");
-        return returned(sql, command, Sql.columns(rows));
+        delete(sql, changes.stream().filter(RowChange::deletes).toList());
+        List<RowChange<S>> states =
+                changes.stream().filter(each -> each.differs() && !each.deletes()).toList();
+        if (!states.isEmpty()) Sql.update(sql, PUT.formatted(table.states()), columns(states));
+        decisions.run();
+        handle(sql, changes);
     }
 
-    private static Map<String, State> returned(Connection sql, String command, Object... columns)
-            throws SQLException {
-        Map<String, State> states = new LinkedHashMap<>();
-        Sql.Row<Map.Entry<String, State>> reader = row -> Map.entry(row.getString(1), state(row));
-        for (var each : Sql.query(sql, reader, command, columns)) {
-            states.put(SqlText.keyOf(each.getKey()), each.getValue());
+    /** A foreign key needs the handler's rows gone first. It gets the deletions again later. */
+    private void delete(Connection sql, List<RowChange<S>> deletions) throws SQLException {
+        if (deletions.isEmpty()) return;
+        String references = "SELECT FROM pg_constraint WHERE confrelid = ?::regclass LIMIT 1";
+        if (table.handler().isPresent()
+                && !Sql.query(sql, row -> true, references, table.states()).isEmpty()) {
+            handle(sql, deletions);
+            table.transactions().ifPresent(Transactions::flush);
         }
-        return states;
+        Object keys = deletions.stream().map(c -> SqlText.key(c.key())).toArray(String[]::new);
+        Sql.update(sql, "DELETE FROM " + table.states() + " WHERE key = ANY (?::text[])", keys);
     }
 
-    /** From the two columns after the key. */
-    private static State state(ResultSet row) throws SQLException {
-        return new State(row.getString(2), row.getString(3));
-    }
-
-    private static Object column(Collection<String> keys) {
-        return keys.stream().map(SqlText::key).toArray(String[]::new);
+    private Object[] columns(List<RowChange<S>> changes) {
+        List<String[]> rows = new ArrayList<>();
+        for (RowChange<S> each : changes) {
+            long millis = each.changedMillis();
+            rows.add(
+                    new String[] {
+                        SqlText.key(each.key()),
+                        each.state().json(),
+                        each.state().revision(),
+                        each.unreadable(),
+                        millis == 0 ? null : Instant.ofEpochMilli(millis).toString()
+                    });
+        }
+        return Sql.columns(rows);
     }
 
     /** An unreadable state waits for its repair, or for a release that changes its row. */
-    private void handle(Connection sql, Map<String, Change<S>> changes) throws SQLException {
+    private void handle(Connection sql, List<RowChange<S>> changes) throws SQLException {
         if (table.handler().isEmpty() || changes.isEmpty()) return;
         HandlerTransaction.run(
                 sql,
                 lent -> {
-                    for (var each : changes.entrySet()) {
-                        if (each.getValue().unreadable() != null) continue;
-                        Optional<S> state = each.getValue().row().flatMap(RowFormat.Row::value);
-                        table.handler().get().handle(lent, each.getKey(), state);
+                    for (RowChange<S> each : changes) {
+                        if (each.unreadable() != null) continue;
+                        Optional<S> state = each.row().flatMap(RowFormat.Row::value);
+                        table.handler().get().handle(lent, SqlText.key(each.key()), state);
                     }
                 });
     }

@@ -11,4 +11,7 @@ public interface Transactions {
      * lasts until the transaction has ended.
      */
     <T> T run(SqlTimeouts timeouts, FenceTable.Work<T> work) throws SQLException;
+
+    /** Sends the writes that the framework holds back. Called by the work of {@link #run}. */
+    default void flush() {}
 }

@@ -98,10 +98,15 @@ public final class GroupFreeze implements AutoCloseable {
         return OutboxCommands.select(outboxes, true).stream()
                 .filter(
                         each ->
-                                each.hasNonNull("problem")
+                                (each.hasNonNull("problem") && !onlyRefusesRows(each))
                                         || each.path("table").hasNonNull("refilled"))
                 .map(each -> "waiting for the " + OutboxCommands.lag(each))
                 .toList();
+    }
+
+    /** Such rows wait in the table's database, for whichever partition has their keys. */
+    private static boolean onlyRefusesRows(JsonNode table) {
+        return table.at("/table/refusedRows").asLong() > 0 && table.path("failures").asInt() == 0;
     }
 
     private static List<String> undrained(JsonNode outboxes) {

@@ -78,6 +78,11 @@ final class PartitionsHealth {
                     subject + " cannot be written",
                     partition.name(),
                     "correct the cause that ringfence outbox list shows");
+        } else if (own.refusedRows() > 0) {
+            add(
+                    subject + " has refused rows",
+                    partition.name() + " (" + own.refusedRows() + ")",
+                    "correct the entities or the database, as ringfence outbox list shows");
         }
     }
 

@@ -40,6 +40,7 @@ record TableStatus(String name, List<OutboxStatus> parts, int partitions) {
                 .and("lagEntries", lagEntries())
                 .and("lagMillis", lagMillis())
                 .and("refilled", refilled())
+                .and("refusedRows", refusedRows())
                 .and("summary", summary());
     }
 
@@ -66,6 +67,10 @@ record TableStatus(String name, List<OutboxStatus> parts, int partitions) {
         return parts.stream().flatMap(each -> each.refilled().stream()).reduce(Long::sum);
     }
 
+    private long refusedRows() {
+        return parts.stream().mapToLong(OutboxStatus::refusedRows).sum();
+    }
+
     /** Such as {@code 12 entries behind, by 0.3 s}. */
     String summary() {
         long stopped = parts.stream().filter(each -> each.stopped().isPresent()).count();
@@ -84,6 +89,12 @@ record TableStatus(String name, List<OutboxStatus> parts, int partitions) {
                             "refilling%s, %,d rows and entities compared",
                             in(refilling),
                             refilled().orElseThrow()));
+        }
+        long refused = refusedRows();
+        if (refused > 0) {
+            facts.add(
+                    String.format(
+                            Locale.ROOT, "%,d %s refused", refused, refused == 1 ? "row" : "rows"));
         }
         long entries = lagEntries();
         if (entries > 0) {
