@@ -35,14 +35,25 @@ final class LeaderClockRate {
                         0);
         ClockRates.Rate last = r.rates().others().get(from);
         if (last != null && last.stream().equals(m.stream())) {
-            long shift = last.shiftTo(next);
-            // A leader that was suspended may have granted leases since, so a jump must be a step.
-            boolean jumped = shift > step.settings().heartbeatMillis() / GAIN_DIVISOR;
-            next = last.narrowedBy(next, jumped ? 0 : shift);
+            next = last.narrowedBy(next, countedMillis(step, from, last.shiftTo(next)));
         }
         if (next.equals(last)) return;
         step.become(r.with(r.rates().with(from, next)));
         follow(step);
+    }
+
+    /**
+     * The part of a shift that counts as a gain. It ends the leases early that were granted
+     * meanwhile, so it is limited. More than running clocks can gain since the previous response is
+     * a jump: the leader was suspended, and all of it must be a step.
+     */
+    private static long countedMillis(LeaderStep step, ReplicaId from, long shiftMillis) {
+        long max = step.settings().heartbeatMillis() / GAIN_DIVISOR;
+        if (shiftMillis <= max) return shiftMillis;
+        WallClocks.Reading previous = step.state().wallClocks().readings().get(from);
+        if (previous == null) return 0;
+        long possible = (step.now() - previous.atMillis()) / GAIN_DIVISOR + previous.tripMillis();
+        return shiftMillis <= possible ? max : 0;
     }
 
     /** Adjusts the replicated clock by the greatest gain that a quorum has reached. */

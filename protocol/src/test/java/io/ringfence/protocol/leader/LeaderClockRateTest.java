@@ -106,6 +106,13 @@ class LeaderClockRateTest {
         assertThat(time()).as("the replicated time never goes back").isGreaterThanOrEqualTo(before);
     }
 
+    private void advanceFollowers(long millis) {
+        for (Clocks each : up.values()) {
+            each.nowMillis += millis;
+            each.wallMillis += millis;
+        }
+    }
+
     private ClockReport report() {
         return ClockReport.of(leader.state()).orElseThrow();
     }
@@ -122,6 +129,22 @@ class LeaderClockRateTest {
             assertThat(steadyAheadMillis()).isCloseTo(0, within(25L));
         }
         assertThat(leader.replication().log().stepsMillis()).isZero();
+    }
+
+    /** At once, the clock makes up for at most an eighth of a heartbeat interval. */
+    @ParameterizedTest
+    @CsvSource({"75, 2", "100, 4", "300, 20"})
+    void aSlowLeaderFollowsTheMajorityAfterALateHeartbeat(int lateMillis, long lostMillis) {
+        leaderPercent = -SLEW_PERCENT;
+        pass(HEARTBEAT_MILLIS);
+        long before = steadyAheadMillis();
+
+        realMillis += lateMillis;
+        leader.after(lateMillis + lateMillis * leaderPercent / 100);
+        advanceFollowers(lateMillis);
+        pass(HEARTBEAT_MILLIS);
+
+        assertThat(steadyAheadMillis()).isCloseTo(before - lostMillis, within(1L));
     }
 
     @Test
@@ -176,15 +199,21 @@ class LeaderClockRateTest {
 
     @Test
     void theTimeThatASuspendedLeaderMissedIsAStep() {
-        for (Clocks each : up.values()) {
-            each.nowMillis += 2_000;
-            each.wallMillis += 2_000;
-        }
+        advanceFollowers(2_000);
 
         pass(1_000);
 
         assertThat(steadyAheadMillis()).isZero();
         assertThat(leader.replication().log().stepsMillis()).isEqualTo(2_000);
+    }
+
+    @Test
+    void aShortSuspensionIsNotTakenForASlowClock() {
+        advanceFollowers(30);
+
+        pass(HEARTBEAT_MILLIS);
+
+        assertThat(steadyAheadMillis()).isZero();
     }
 
     @Test
