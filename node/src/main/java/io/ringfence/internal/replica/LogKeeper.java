@@ -36,7 +36,7 @@ final class LogKeeper {
     private final boolean stateInFile;
     private final ReplicaDisk disk;
 
-    private SnapshotPace pace = SnapshotPace.NONE;
+    private SnapshotPace pace;
     private int failures;
     private long failedAtMillis;
 
@@ -51,6 +51,7 @@ final class LogKeeper {
         this.heap = heap;
         this.budget = new LogBudget(shared.budget(), stateInFile);
         this.skipped = SkippedSnapshots.of(shared.tree());
+        this.pace = SnapshotPace.idle(shared.settings().snapshots().tailBytesMax());
     }
 
     /** The volatile state with the present limit, and the snapshots that may be skipped. */

@@ -8,6 +8,7 @@ import java.util.Optional;
  * down and do not stop (ADR 0063). Time releases the room, and progress only corrects the estimate
  * of that time, because a snapshot shows no progress while it waits for a removal or a flush.
  *
+ * @param tailBytesMax the most that the settings keep of the log before a snapshot
  * @param at the entry of the snapshot in progress; zero without one
  * @param sinceMillis when that snapshot started
  * @param lastMillis how long the previous snapshot took, or {@link #UNTIMED}
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param allowedBytes the total size up to which the log may grow by now, or {@link #UNPACED}
  */
 public record SnapshotPace(
+        long tailBytesMax,
         Index at,
         long sinceMillis,
         long nowMillis,
@@ -23,8 +25,6 @@ public record SnapshotPace(
         long allowedBytes) {
     private static final long UNTIMED = -1;
     private static final long UNPACED = -1;
-
-    public static final SnapshotPace NONE = new SnapshotPace(Index.ZERO, 0, 0, UNTIMED, 0, UNPACED);
 
     /** To wait for the end of a quicker snapshot costs less than to be paced by it. */
     private static final long SLOW_MILLIS = 1_000;
@@ -80,18 +80,24 @@ public record SnapshotPace(
         }
     }
 
+    /** The pace before a replica's first snapshot. */
+    public static SnapshotPace idle(long tailBytesMax) {
+        return new SnapshotPace(tailBytesMax, Index.ZERO, 0, 0, UNTIMED, 0, UNPACED);
+    }
+
     /** The pace at a later time. Call it before each report, and when a snapshot has ended. */
     public SnapshotPace after(Optional<Work> work, Log log, LogLimit limit, long now) {
         Index running = work.map(w -> w.at().id().index()).orElse(Index.ZERO);
         if (!running.equals(at)) {
             long tookMillis = at.equals(Index.ZERO) ? lastMillis : now - sinceMillis;
-            return new SnapshotPace(running, now, now, tookMillis, totalBytes(log), UNPACED)
+            long total = totalBytes(log);
+            return new SnapshotPace(tailBytesMax, running, now, now, tookMillis, total, UNPACED)
                     .after(work, log, limit, now);
         }
         long overdueMillis = OVERDUE_FACTOR * lastMillis + OVERDUE_GRACE_MILLIS;
         if (work.isEmpty() || (wasQuick() && now - sinceMillis < overdueMillis)) return this;
-        return new SnapshotPace(
-                at, sinceMillis, now, lastMillis, fromBytes, allowed(work.get(), log, limit, now));
+        long allowed = allowed(work.get(), log, limit, now);
+        return new SnapshotPace(tailBytesMax, at, sinceMillis, now, lastMillis, fromBytes, allowed);
     }
 
     /** Whether the duration of a previous snapshot is known. */
@@ -119,10 +125,16 @@ public record SnapshotPace(
 
     /** What this snapshot leaves free has to last through the next one too, so it gets half. */
     private long roomBytes(Work work, Log log, LogLimit limit, long from) {
-        long nextEnd = work.at().totalBytes() + limit.bytes() - limit.reserveBytes();
+        long nextEnd = endBytes(log, limit) + freedBytes(work, log, limit);
         long all = Math.max(0, endBytes(log, limit) - from);
         // The limit may have fallen since that half was used.
         return Math.min(all, Math.max(all / ROOM_MIN_DIVISOR, (fromBytes + nextEnd) / 2 - from));
+    }
+
+    /** The tail stays, so a snapshot that closely follows the previous one frees little. */
+    private long freedBytes(Work work, Log log, LogLimit limit) {
+        long tailBytes = Math.min(tailBytesMax, limit.tailBytes());
+        return Math.max(0, work.at().totalBytes() - tailBytes - log.origin().totalBytes());
     }
 
     private static long totalBytes(Log log) {

@@ -55,7 +55,7 @@ final class SimCluster {
         this.calls = new SimCalls(this);
         for (int i = 1; i <= voters + settings.joiners(); i++) {
             ReplicaId id = ReplicaId.of("r" + i);
-            SimNode node = new SimNode(id, hosts.host(id));
+            SimNode node = new SimNode(id, hosts.host(id), new SimTaker(settings.snapshots()));
             node.joins = i > voters;
             node.leader = LeaderState.blank(rules.roster(node), node.id, settings.leader());
             nodes.put(node.id, node);

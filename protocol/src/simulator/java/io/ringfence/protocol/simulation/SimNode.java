@@ -49,7 +49,7 @@ final class SimNode {
     /** On the same disk. */
     final SimStore store = new SimStore();
 
-    final SimTaker taker = new SimTaker();
+    final SimTaker taker;
 
     /** The disk that was wiped last; null while there was none. */
     SimFaults.Shelved shelved;
@@ -122,9 +122,10 @@ final class SimNode {
 
     int starts;
 
-    SimNode(ReplicaId id, SimHost host) {
+    SimNode(ReplicaId id, SimHost host, SimTaker taker) {
         this.id = id;
         this.host = host;
+        this.taker = taker;
         this.state = ReplicaState.blank(id);
     }
 

@@ -1,5 +1,6 @@
 package io.ringfence.protocol.simulation;
 
+import io.ringfence.protocol.SnapshotSettings;
 import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.Snapshot;
 import io.ringfence.protocol.log.SnapshotPace;
@@ -10,7 +11,7 @@ final class SimTaker {
     /** How long a snapshot takes before its chunks are stored; 0 if it is not slow. */
     long millis;
 
-    private SnapshotPace pace = SnapshotPace.NONE;
+    private SnapshotPace pace;
     private long sinceMillis;
     private boolean storing;
     private boolean nextMarked;
@@ -18,6 +19,10 @@ final class SimTaker {
     // Null if there is none.
     private SimStore.Write running;
     private SimStore.Write next;
+
+    SimTaker(SnapshotSettings settings) {
+        this.pace = SnapshotPace.idle(settings.tailBytesMax());
+    }
 
     void take(SimNode n, SimStore.Write write) {
         if (millis == 0 && running == null) {

@@ -10,17 +10,19 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients write all that the pace allows, to a log that has a snapshot after each 16 MiB. */
 class SnapshotPaceTest {
     private static final long MIB = 1 << 20;
     private static final long SPACING_BYTES = 16 * MIB;
+    private static final long TAIL_BYTES = 4 * MIB;
     private static final LogLimit LIMIT = new LogLimit(54 * MIB, false);
     private static final Content COMMAND =
             new Content.Command(Payload.wrap(new byte[8_192]), Optional.empty());
 
     private Log log = Log.EMPTY;
-    private SnapshotPace pace = SnapshotPace.NONE;
+    private SnapshotPace pace = SnapshotPace.idle(TAIL_BYTES);
     private LogPosition at = log.origin();
     private long nowMillis;
     private long lastBytes;
@@ -52,9 +54,29 @@ class SnapshotPaceTest {
         assertThat(report(0, 0).isPacing()).isTrue();
     }
 
-    /** The bytes that were written in each second. The first {@code idle} ones show no progress. */
+    /** A marker that has waited for the previous snapshot may lie right after it. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 8})
+    void aSnapshotThatFreesNothingLeavesHalfOfTheRoomToTheNext(int freeMebibytes) {
+        take(25, 0, 600);
+        fill(new LogLimit(LIMIT.bytes(), false, freeMebibytes * MIB));
+
+        at = log.position(at.id().index().next());
+        long marked = write(25, 0, 600).getSum();
+        at = log.position(log.lastId().index());
+        LongSummaryStatistics next = write(25, 0, 600);
+
+        assertThat(next.getMin()).as("bytes in each second of the next snapshot").isPositive();
+        assertThat(marked).isBetween(freeMebibytes * MIB / 3, freeMebibytes * MIB / 2);
+    }
+
     private LongSummaryStatistics take(int seconds, int idle, int mebibytes) {
         start();
+        return write(seconds, idle, mebibytes);
+    }
+
+    /** The bytes that were written in each second. The first {@code idle} ones show no progress. */
+    private LongSummaryStatistics write(int seconds, int idle, int mebibytes) {
         fill(report(0, 0));
         LongSummaryStatistics perSecond = new LongSummaryStatistics();
         for (int second = 1; second <= seconds; second++) {
@@ -64,7 +86,7 @@ class SnapshotPaceTest {
             perSecond.accept(fill(report(writtenBytes, Math.max(0, done - 0.8) / 0.2)));
         }
         lastBytes = mebibytes * MIB;
-        log = log.compactUpTo(log.firstWithTotalBytes(at.totalBytes() - 4 * MIB));
+        log = log.compactUpTo(log.firstWithTotalBytes(at.totalBytes() - TAIL_BYTES));
         return perSecond;
     }
 
