@@ -3,6 +3,7 @@ package io.ringfence.protocol.leader;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.StreamId;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
@@ -58,6 +59,12 @@ public record ClockRates(SortedMap<ReplicaId, Rate> others, long ownGainMillis) 
     ClockRates with(ReplicaId replica, Rate rate) {
         SortedMap<ReplicaId, Rate> copy = new TreeMap<>(others);
         copy.put(replica, rate);
+        return new ClockRates(Collections.unmodifiableSortedMap(copy), ownGainMillis);
+    }
+
+    ClockRates only(Set<ReplicaId> replicas) {
+        SortedMap<ReplicaId, Rate> copy = new TreeMap<>(others);
+        copy.keySet().retainAll(replicas);
         return new ClockRates(Collections.unmodifiableSortedMap(copy), ownGainMillis);
     }
 

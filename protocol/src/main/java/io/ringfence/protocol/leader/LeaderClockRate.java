@@ -5,6 +5,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.message.ClockReading;
 import io.ringfence.protocol.message.Response;
 import io.ringfence.protocol.replica.SafetyRules;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** Keeps the replicated clock at the rate of a majority of the monotonic clocks (ADR 0057). */
@@ -38,7 +39,9 @@ final class LeaderClockRate {
             next = last.narrowedBy(next, countedMillis(step, from, last.shiftTo(next)));
         }
         if (next.equals(last)) return;
-        step.become(r.with(r.rates().with(from, next)));
+        // The gain of a silent replica is the leader's own, and would be repaid on its return.
+        Set<ReplicaId> responding = LeaderClock.wallMillis(step.state()).keySet();
+        step.become(r.with(r.rates().only(responding).with(from, next)));
         follow(step);
     }
 

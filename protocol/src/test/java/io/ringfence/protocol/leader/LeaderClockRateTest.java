@@ -176,6 +176,23 @@ class LeaderClockRateTest {
     }
 
     @Test
+    void aVoterThatKeptItsStreamWithoutAcknowledgingRepaysNothingEither() {
+        up.remove(R3);
+        leaderPercent = SLEW_PERCENT;
+        leader.wallJumps(-4_000);
+        for (int heartbeats = 0; heartbeats < 50; heartbeats++) {
+            pass(HEARTBEAT_MILLIS);
+            leader.mismatched(asVoter(R3), leader.lastIndex() + 1);
+        }
+        long before = steadyAheadMillis();
+
+        acknowledge(R3, new ClockReading(realMillis, OptionalLong.empty(), r3.nowMillis), 0);
+        pass(HEARTBEAT_MILLIS);
+
+        assertThat(steadyAheadMillis()).isCloseTo(before, within(10L));
+    }
+
+    @Test
     void aClockThatWasFastEarlierFormsNoMajorityWithAFastLeader() {
         r2.percent = SLEW_PERCENT;
         r2.wallMillis -= 4_000;
