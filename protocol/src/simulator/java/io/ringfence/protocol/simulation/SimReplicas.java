@@ -71,6 +71,7 @@ final class SimReplicas {
         if (world.isStale(n, n.volatileState.nowMillis())) {
             n.volatileState = rules.of(n).at(n.volatileState, n.host.nowMillis);
         }
+        if (!n.taker.isIdle()) n.volatileState = n.volatileState.limited(n.taker.limit(n));
         if (n.altered) ledger.divergence().onAltered(n);
         ReplicaState before = n.state;
         ReplicaDecision decision = rules.of(n).on(before, n.volatileState, m);

@@ -60,9 +60,14 @@ final class SimTaker {
         }
     }
 
-    /** The limit to report after a tick, as in {@code LogKeeper}. */
+    /** The limit to report after a tick. */
     LogLimit onTick(SimNode n) {
         advance(n);
+        return limit(n);
+    }
+
+    /** As in {@code LogKeeper}, which is asked before each message too. */
+    LogLimit limit(SimNode n) {
         Optional<SnapshotPace.Work> work =
                 Optional.ofNullable(running).map(write -> work(n, write.snapshot()));
         pace = pace.after(work, n.state.log(), n.logLimit, n.host.nowMillis);
