@@ -69,7 +69,8 @@ final class LeaderReadiness {
         } else if (here.heap().reading().measuring()) {
             // Otherwise each restart of a full node would let the state grow further (ADR 0062).
             waitFor(step, step.localReplica() + " is loading its state, or measuring its heap");
-        } else if (r.ahead().isPresent()) {
+        } else if (r.ahead().isPresent() && here.hasReportedRoom()) {
+            // A handshake may show the no-op entry, but not the limit of the log.
             serve(step);
         }
     }

@@ -6,6 +6,7 @@ import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.Round;
 import io.ringfence.protocol.Standing;
 import io.ringfence.protocol.StreamId;
+import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.message.HeapReading;
 import io.ringfence.protocol.message.LogRoom;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -63,6 +64,9 @@ public record Progress(
         TransferWait transferWait,
         GroupHeap.Reported heap) {
 
+    /** Unlimited too, but unlike any room that a replica reports. */
+    private static final LogRoom UNREPORTED = new LogRoom(1, LogLimit.NONE);
+
     /** The comparison of a recovering replica's state with the voters', on the current stream. */
     public enum Comparison {
         /** The replica is not recovering, or takes no snapshots. */
@@ -90,7 +94,7 @@ public record Progress(
                 Optional.empty(),
                 Comparison.NONE,
                 Optional.empty(),
-                LogRoom.UNLIMITED,
+                UNREPORTED,
                 TransferWait.NONE,
                 GroupHeap.Reported.ROOM);
     }
@@ -250,6 +254,10 @@ public record Progress(
                 .comparison(comparison == Comparison.NONE ? comparison : Comparison.PENDING)
                 .markers(Optional.empty())
                 .build();
+    }
+
+    boolean hasReportedRoom() {
+        return !room.equals(UNREPORTED);
     }
 
     Progress with(LogRoom now) {

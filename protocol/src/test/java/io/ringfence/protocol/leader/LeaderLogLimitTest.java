@@ -10,6 +10,7 @@ import static io.ringfence.protocol.Replicas.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringfence.protocol.Index;
+import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.SnapshotSettings;
@@ -215,6 +216,18 @@ class LeaderLogLimitTest {
                 .singleElement()
                 .asString()
                 .contains("the snapshots of r1 fail");
+    }
+
+    /** The handshake of a replica that has restarted shows the no-op entry, but no limit. */
+    @Test
+    void aLeaderServesOnlyOnceItKnowsTheLimitOfItsLog() {
+        leader = LeaderFixture.fencing("1/1", SETTINGS);
+        leader.opened(asVoter(R1), log().lastId().toString());
+        leader.opened(asVoter(R2), "1/1").acknowledged(R2, leader.lastIndex());
+        assertThat(leader.commitIndex()).isEqualTo(leader.lastIndex());
+        assertThat(leader.phase()).isEqualTo(LeaderPhase.FENCING);
+        limit(R1, LIMIT, false);
+        assertThat(leader.phase()).isEqualTo(LeaderPhase.SERVING);
     }
 
     /** r3 does not respond. Only r2 could reach it, and lead a quorum with room. */
