@@ -61,7 +61,7 @@ public final class EntityWriter {
         List<ChangeLayer> layers = state.inHeap();
         long floor = layers.get(layers.size() - 1).from();
         try (SnapshotPacer pacer = new SnapshotPacer(work, files.store());
-                SnapshotDraft draft = new SnapshotDraft(files, pacer)) {
+                SnapshotDraft draft = new SnapshotDraft(files, sizes, pacer)) {
             SegmentLayout base = draft.hold().keep(() -> files.base(floor, state.count()));
             HeapChanges changes = new HeapChanges(layers, base.count());
             pacer.expect(expectedBytes(base, changes), 0, filesPart());
@@ -164,7 +164,7 @@ public final class EntityWriter {
     }
 
     void whole(long count, Run entries, SnapshotPacer pacer, Consumer<SegmentLayout> done) {
-        try (SnapshotDraft draft = new SnapshotDraft(files, pacer)) {
+        try (SnapshotDraft draft = new SnapshotDraft(files, sizes, pacer)) {
             SegmentLayout layout = new Merges(sizes, draft).whole(count, entries);
             draft.finish(layout);
             done.accept(layout);

@@ -51,7 +51,7 @@ final class SnapshotPacer implements AutoCloseable {
         doneBytes = 0;
     }
 
-    /** The merges have ended, and that much is left to flush. */
+    /** The merges have ended, and that much is left to publish. */
     void merged(long bytes) {
         expect(bytes, part(), to);
     }
@@ -77,6 +77,9 @@ final class SnapshotPacer implements AutoCloseable {
 
     void flushed(int bytes) {
         pause(bytes / 2);
+    }
+
+    void published(int bytes) {
         advance(bytes);
     }
 
