@@ -4,6 +4,7 @@ import io.ringfence.entity.internal.store.ChangeLog.Change;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -22,11 +23,24 @@ record ChangeLayer(long from, ChangeLog log, int length, List<Change> last, long
     }
 
     ChangeLayer with(List<Change> changes) {
-        long more = bytes;
-        for (int i = 0; i < changes.size(); i++) {
-            more += OVERHEAD_BYTES + changes.get(i).key().length + changes.get(i).value().length;
-        }
+        long more = bytes + bytesOf(changes);
         return new ChangeLayer(from, withLast(log, length), length + last.size(), changes, more);
+    }
+
+    static int bytesOf(List<Change> changes) {
+        int bytes = 0;
+        for (int i = 0; i < changes.size(); i++) {
+            bytes += OVERHEAD_BYTES + changes.get(i).key().length + changes.get(i).value().length;
+        }
+        return bytes;
+    }
+
+    /** Whether that layer of the same log has the same changes. */
+    boolean isSame(ChangeLayer other) {
+        return length == other.length
+                && last.size() == other.last.size()
+                && IntStream.range(0, last.size())
+                        .allMatch(i -> last.get(i).isSame(other.last.get(i)));
     }
 
     private ChangeLog withLast(ChangeLog earlier, int count) {

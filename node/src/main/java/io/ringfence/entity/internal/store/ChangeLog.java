@@ -1,6 +1,7 @@
 package io.ringfence.entity.internal.store;
 
 import io.ringfence.entity.internal.levels.Cursor;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +22,12 @@ final class ChangeLog {
     record Change(byte[] key, byte[] value, int freedBytes) {
         Change {
             freedBytes = Math.min(freedBytes, (1 << FREED_BITS) - 1);
+        }
+
+        boolean isSame(Change other) {
+            return freedBytes == other.freedBytes
+                    && Arrays.equals(key, other.key)
+                    && Arrays.equals(value, other.value);
         }
     }
 
@@ -68,6 +75,29 @@ final class ChangeLog {
 
     /** Null until a scan needs it. */
     private volatile Sorted sorted;
+
+    /** The last layer that has ended in this log. Weak, or old states would keep all later ones. */
+    private volatile WeakReference<SharedLayer> ended = new WeakReference<>(null);
+
+    /** The greatest length at which a layer has not ended. A race only costs a second copy. */
+    private volatile int continuedAt = -1;
+
+    /** Null if there is none. */
+    SharedLayer ended() {
+        return ended.get();
+    }
+
+    void end(SharedLayer layer) {
+        ended = new WeakReference<>(layer);
+    }
+
+    boolean wasContinued(int length) {
+        return length <= continuedAt;
+    }
+
+    void continueAt(int length) {
+        if (length > continuedAt) continuedAt = length;
+    }
 
     static long hash(byte[] key) {
         long hash = SEED;

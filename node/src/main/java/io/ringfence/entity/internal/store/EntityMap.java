@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -26,16 +27,23 @@ public final class EntityMap {
     /** Limits the pause in which a log's arrays grow. */
     private static final int LAYER_CHANGES_MAX = 1 << 20;
 
-    /** Earlier changes up to the count {@code to}, which later values share. */
-    private static final class Shared {
-        private final long to;
-
-        /** Null once a table has them. */
-        private volatile ChangeLayer changes;
-
-        Shared(ChangeLayer changes, long to) {
-            this.changes = changes;
-            this.to = to;
+    /**
+     * What the last decision has changed, and by about how much all have grown the entries.
+     *
+     * @param id null unless the decision has changed an entity
+     * @param heapBytes what its changes take in the heap
+     * @param grownBytes counts an overwrite as growth
+     * @param storedGrownBytes that figure in the state of the current table. All states share it
+     */
+    private record Tally(String id, int heapBytes, long grownBytes, AtomicLong storedGrownBytes) {
+        Tally after(String changed, List<Change> changes) {
+            long grown = grownBytes;
+            for (int i = 0; i < changes.size(); i++) {
+                Change each = changes.get(i);
+                int freed = each.freedBytes();
+                grown += freed > 0 ? -freed : each.key().length + each.value().length;
+            }
+            return new Tally(changed, ChangeLayer.bytesOf(changes), grown, storedGrownBytes);
         }
     }
 
@@ -44,9 +52,9 @@ public final class EntityMap {
     private final ChangeLayer newest;
 
     /** The newest comes first. */
-    private final List<Shared> layers;
+    private final List<SharedLayer> layers;
 
-    private final String lastId;
+    private final Tally tally;
 
     /** Null before data format 5. */
     private final StoredTimers timers;
@@ -55,14 +63,14 @@ public final class EntityMap {
             EntityTable.Source source,
             long count,
             ChangeLayer newest,
-            List<Shared> layers,
-            String lastId,
+            List<SharedLayer> layers,
+            Tally tally,
             StoredTimers timers) {
         this.source = source;
         this.count = count;
         this.newest = newest;
         this.layers = layers;
-        this.lastId = lastId;
+        this.tally = tally;
         this.timers = timers;
     }
 
@@ -73,12 +81,13 @@ public final class EntityMap {
 
     /** The state of the table with that count; the empty state for 0. */
     static EntityMap over(EntityTable.Source source, long count, StoredTimers timers) {
-        return new EntityMap(source, count, ChangeLayer.after(count), List.of(), null, timers);
+        Tally none = new Tally(null, 0, 0, new AtomicLong());
+        return new EntityMap(source, count, ChangeLayer.after(count), List.of(), none, timers);
     }
 
     /** For a state that was decoded into the heap. */
     EntityMap counting(long changes) {
-        return new EntityMap(source, changes, newest, layers, null, timers);
+        return new EntityMap(source, changes, newest, layers, tally, timers);
     }
 
     long count() {
@@ -137,7 +146,7 @@ public final class EntityMap {
         long hash = ChangeLog.hash(key);
         byte[] found = newest.get(key, hash);
         for (int i = 0; found == null && i < layers.size(); i++) {
-            ChangeLayer changes = layers.get(i).changes;
+            ChangeLayer changes = layers.get(i).changes();
             if (changes == null) break;
             found = changes.get(key, hash);
         }
@@ -148,7 +157,7 @@ public final class EntityMap {
     private long floor() {
         long floor = newest.from();
         for (int i = 0; i < layers.size(); i++) {
-            ChangeLayer changes = layers.get(i).changes;
+            ChangeLayer changes = layers.get(i).changes();
             if (changes == null) break;
             floor = changes.from();
         }
@@ -192,32 +201,45 @@ public final class EntityMap {
     private EntityMap with(List<Change> added, String id, StoredTimers after) {
         ChangeLayer changes = newest.with(added);
         long to = count + added.size();
-        List<Shared> needed = uncovered();
-        if (!isFull(changes, needed)) return new EntityMap(source, to, changes, needed, id, after);
-        List<Shared> more = new ArrayList<>(needed);
-        more.add(0, new Shared(changes, to));
-        return new EntityMap(source, to, ChangeLayer.after(to), List.copyOf(more), id, after);
+        List<SharedLayer> needed = uncovered();
+        Tally now = tally.after(id, added);
+        // A replica ends a layer where its leader did, so that the heap has each change once.
+        SharedLayer ended = changes.log().ended();
+        ChangeLayer next = ended == null ? null : ended.after(changes);
+        if (next == null) {
+            if (!isFull(changes, needed)) {
+                changes.log().continueAt(changes.length());
+                return new EntityMap(source, to, changes, needed, now, after);
+            }
+            ended = new SharedLayer(changes, to);
+            next = ended.after(changes);
+            changes.log().end(ended);
+        }
+        List<SharedLayer> more = new ArrayList<>(needed);
+        more.add(0, ended);
+        return new EntityMap(source, to, next, List.copyOf(more), now, after);
     }
 
-    private List<Shared> uncovered() {
+    private List<SharedLayer> uncovered() {
         EntityTable table = layers.isEmpty() ? null : source.current();
-        if (table == null || layers.get(layers.size() - 1).to > table.count()) return layers;
-        return layers.stream().filter(layer -> layer.to > table.count()).toList();
+        if (table == null || layers.get(layers.size() - 1).to() > table.count()) return layers;
+        return layers.stream().filter(layer -> layer.to() > table.count()).toList();
     }
 
     /** Layers grow with their sum, so that they are few, and a snapshot frees most of them. */
-    private boolean isFull(ChangeLayer changes, List<Shared> earlier) {
+    private boolean isFull(ChangeLayer changes, List<SharedLayer> earlier) {
         if (source == null) return false;
         long keptBytes = source.keptBytes();
-        return keptBytes == 0
-                || changes.length() >= LAYER_CHANGES_MAX
-                || (changes.bytes() > keptBytes && changes.bytes() > bytesOf(earlier) / 4);
+        if (keptBytes == 0 || changes.length() >= LAYER_CHANGES_MAX) return true;
+        return changes.bytes() > keptBytes
+                && changes.bytes() > bytesOf(earlier) / 4
+                && !changes.log().wasContinued(changes.length());
     }
 
-    private static long bytesOf(List<Shared> layers) {
+    private static long bytesOf(List<SharedLayer> layers) {
         long bytes = 0;
         for (int i = 0; i < layers.size(); i++) {
-            ChangeLayer changes = layers.get(i).changes;
+            ChangeLayer changes = layers.get(i).changes();
             if (changes != null) bytes += changes.bytes();
         }
         return bytes;
@@ -228,12 +250,23 @@ public final class EntityMap {
         return newest.bytes() + bytesOf(layers);
     }
 
+    /** An estimate of what the decision after that value adds to the heap, until a snapshot. */
+    public int changeBytes(EntityMap before) {
+        return count == before.count ? 0 : tally.heapBytes();
+    }
+
+    /** About how much smaller the entries are than in the current table; negative if larger. */
+    public long shrunkBytes() {
+        return tally.storedGrownBytes().get() - tally.grownBytes();
+    }
+
     /**
      * Called when the table of this value has become the current one. Frees its layers in all
      * values that share them, so that a group without writes frees them too.
      */
     public void release() {
-        for (Shared layer : layers) layer.changes = null;
+        for (SharedLayer layer : layers) layer.release();
+        tally.storedGrownBytes().set(tally.grownBytes());
     }
 
     /**
@@ -242,14 +275,15 @@ public final class EntityMap {
      */
     public long growthBytes(EntityMap before) {
         if (count == before.count) return 0;
-        return (long) encodedBytes(lastId, get(lastId)) - encodedBytes(lastId, before.get(lastId));
+        String id = tally.id();
+        return (long) encodedBytes(id, get(id)) - encodedBytes(id, before.get(id));
     }
 
     /**
      * Whether the decision after that value was a deletion, even of an entity that did not exist.
      */
     public boolean hasDeleted(EntityMap before) {
-        return count != before.count && get(lastId) == null;
+        return count != before.count && get(tally.id()) == null;
     }
 
     public static int encodedBytes(String id, byte[] value) {
@@ -263,7 +297,7 @@ public final class EntityMap {
     /** An equal state whose window of timers has a later horizon. Blocks. */
     public EntityMap withMoreTimers() {
         StoredTimers more = timers.reading(scan(StoredTimers.key(timers.window().horizon())));
-        return new EntityMap(source, count, newest, layers, lastId, more);
+        return new EntityMap(source, count, newest, layers, tally, more);
     }
 
     /** The stored timers from that position on, in the order in which they fire. Blocks. */
@@ -295,8 +329,8 @@ public final class EntityMap {
     /** The newest come first. */
     List<ChangeLayer> inHeap() {
         List<ChangeLayer> all = new ArrayList<>(List.of(newest));
-        for (Shared layer : layers) {
-            ChangeLayer changes = layer.changes;
+        for (SharedLayer layer : layers) {
+            ChangeLayer changes = layer.changes();
             if (changes == null) break;
             all.add(changes);
         }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +96,65 @@ class EntityFilesTest {
         replica.restart();
 
         assertNoStrayFile();
+    }
+
+    /** Each step rewrites segments that earlier steps of the same snapshot have written. */
+    @ParameterizedTest
+    @ValueSource(strings = {"delete", "overwrite", "purge, and overwrite"})
+    void aSnapshotOfManyStepsNeedsNoMoreRoomThanTheStateAndItsChanges(String what) {
+        int entities = 6_000;
+        EntityMap next = filled(state, 0, entities, 1).merged();
+        replica.snapshot(next);
+        long stateBytes = directoryBytes();
+        if (what.startsWith("purge")) next = next.merged();
+        for (int i = 0; i < entities; i++) {
+            int n = i * 2_531 % entities;
+            next = what.equals("delete") ? deleted(next, n) : filled(next, n, n + 1, 2);
+        }
+        LongAccumulator peakBytes = new LongAccumulator(Math::max, 0);
+        SnapshotWork measuring =
+                new SnapshotWork() {
+                    private int calls;
+
+                    @Override
+                    public void advanced(double part, long fileBytes) {
+                        if (++calls % 8 == 0) peakBytes.accumulate(directoryBytes());
+                    }
+                };
+
+        replica.record(replica.prepare(next, measuring));
+        replica.dropOthers();
+
+        long changedBytes = what.equals("delete") ? 0 : stateBytes;
+        assertThat(peakBytes.get() - stateBytes).isLessThan(stateBytes + changedBytes);
+        if (what.equals("delete")) assertThat(directoryBytes()).isLessThan(stateBytes / 20);
+        assertNoStrayFile();
+        assertThat(replica.restart().from(""))
+                .toIterable()
+                .hasSize(what.equals("delete") ? 0 : entities)
+                .allMatch(entity -> entity.getValue()[0] == 2);
+    }
+
+    @Test
+    void aStateKnowsHowMuchItHasShrunkSinceItsSnapshot() {
+        EntityMap next = filled(state, 400, 410, 1);
+        for (int n = 0; n < 110; n++) next = deleted(next, n);
+        assertThat(next.shrunkBytes()).isEqualTo(100 * 106);
+
+        EntityMap later = deleted(next, 110);
+        replica.snapshot(next);
+
+        assertThat(next.shrunkBytes()).isZero();
+        assertThat(later.shrunkBytes()).isEqualTo(106);
+    }
+
+    private static EntityMap deleted(EntityMap state, int n) {
+        int freedBytes = EntityMap.encodedBytes(id(n), state.get(id(n)));
+        return state.with(id(n), null, new SideChanges(freedBytes, false, List.of(), List.of()));
+    }
+
+    private long directoryBytes() {
+        return replica.allFiles().stream().mapToLong(file -> file.toFile().length()).sum();
     }
 
     @Test

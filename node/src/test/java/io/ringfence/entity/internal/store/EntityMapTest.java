@@ -236,6 +236,28 @@ class EntityMapTest {
         }
     }
 
+    /** The replica lags, so a snapshot ends between the decision on a change and its entry. */
+    @Test
+    void aLeaderAndItsReplicaHoldEachChangeOnceAndASnapshotFreesItForBoth() {
+        EntityMap leader = replica.files.empty();
+        EntityMap applied = leader;
+        int lag = 100;
+        for (int n = 0; n < 3_000 + lag; n++) {
+            leader.with("rejected", new byte[n % 2 * 500 + 1]);
+            if (n < 3_000) leader = leader.with("e" + n, new byte[20]);
+            if (n >= lag) applied = applied.with("e" + (n - lag), new byte[20]);
+            if (n == 1_000 || n == 2_000) replica.snapshot(applied);
+        }
+
+        assertThat(leader.inHeap())
+                .map(ChangeLayer::log)
+                .hasSizeGreaterThan(3)
+                .isEqualTo(applied.inHeap().stream().map(ChangeLayer::log).toList());
+        replica.snapshot(applied);
+        assertThat(leader.inHeap()).hasSize(1);
+        assertThat(leader).isEqualTo(applied);
+    }
+
     @Test
     void aFewBusyEntitiesAreNeverReadFromTheFile() {
         EntityMap state = replica.files.empty();
