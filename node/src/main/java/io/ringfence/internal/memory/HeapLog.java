@@ -33,6 +33,11 @@ final class HeapLog {
         }
     }
 
+    /** Whether a warning or an error was logged, and the node has had no room since. */
+    boolean hasWarned() {
+        return logged != HeapLevel.ROOM;
+    }
+
     private void warn(HeapReading now) {
         if (now.level().isAtLeast(HeapLevel.FULL)) {
             log.error(

@@ -51,6 +51,11 @@ final class HeapMeasure {
     /** What the last full collection left, unless a later one left less. */
     private long exactBytes;
 
+    private long borrowedBytes;
+
+    /** What the last measurement found besides the loans of the logs. */
+    private long ownBytes;
+
     private long acceptedBytes;
     private long suspectedAtMillis = NEVER;
     private long measuredAtMillis;
@@ -108,6 +113,7 @@ final class HeapMeasure {
             // No better figure will come. Without an allowance, garbage would make nodes full.
             exactBytes = Math.min(exactBytes, bytes);
             settle(Math.max(exactBytes, bytes - bytes / GARBAGE_DIVISOR));
+            ownBytes = liveBytes - borrowedBytes;
         } else if (bytes < liveBytes || (level == HeapLevel.ROOM && !passes(bytes))) {
             settle(bytes);
         }
@@ -118,6 +124,7 @@ final class HeapMeasure {
     void collectedFully(long bytes, long nowMillis) {
         leftBytes = bytes;
         exactBytes = bytes;
+        ownBytes = bytes - borrowedBytes;
         acceptedBytes = 0;
         measuredAtMillis = nowMillis;
         followUps = Math.max(0, followUps - 1);
@@ -156,6 +163,19 @@ final class HeapMeasure {
         if (ignored || skips == SKIPS_MAX) return false;
         notBeforeMillis = nowMillis + (SKIP_WAIT_MILLIS << skips++);
         return true;
+    }
+
+    /** The logs had borrowed that much at the collection that is reported next. */
+    void borrowed(long bytes) {
+        borrowedBytes = bytes;
+    }
+
+    /**
+     * Whether the heap is below its first mark without the loans of the logs. A higher level then
+     * passes with the next snapshots, because it ends the loans.
+     */
+    boolean isPassing() {
+        return !level.isAtLeast(HeapLevel.FULL) && ownBytes <= marks.bytes(HeapLevel.WARNING);
     }
 
     /** While the figure is watched, collections are repeated also on a node that has room. */

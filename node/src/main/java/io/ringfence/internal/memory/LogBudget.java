@@ -12,8 +12,8 @@ public final class LogBudget {
     /** A log takes at most this percentage of its size in the heap: see {@code LogMemoryTest}. */
     public static final int HEAP_PERCENT = 125;
 
-    /** An entity's new state is in the heap again, beside its entry, until the next snapshot. */
-    private static final int WITH_CHANGES_PERCENT = 175;
+    /** The changes of entities take up to the size of their entries, until the next snapshot. */
+    private static final int WITH_CHANGES_PERCENT = HEAP_PERCENT + 100;
 
     /** Two appends of the default size, however many groups there are. */
     private static final long BYTES_MIN = 1 << 20;
@@ -28,8 +28,9 @@ public final class LogBudget {
 
     private long targetBytes;
     private long limitBytes;
+    private long borrowedBytes;
 
-    /** With {@code stateInFile}, the loan also has to hold the changes since the last snapshot. */
+    /** With {@code stateInFile}, the limit leaves room for the changes since the last snapshot. */
     public LogBudget(MemoryBudget budget, boolean stateInFile) {
         this.stateInFile = stateInFile;
         this.budget = budget;
@@ -47,7 +48,10 @@ public final class LogBudget {
         if (!now.equals(last)) roomBytes = Math.max(roomBytes, room(logBytes, reading, now));
         lastComplete = complete;
         last = now;
-        long shareBytes = budget.bytes(MemoryBudget.Buffer.LOG) * 100 / HEAP_PERCENT;
+        int sharePercent = stateInFile ? WITH_CHANGES_PERCENT : HEAP_PERCENT;
+        long shareBytes = budget.bytes(MemoryBudget.Buffer.LOG) * 100 / sharePercent;
+        borrowedBytes =
+                Math.max(0, logBytes - Math.max(BYTES_MIN, shareBytes)) * loanPercent() / 100;
         if (reading.level().isAtLeast(HeapLevel.GIVING_BACK)) shareBytes /= 2;
         // Without marks, only the last condition would end the loan.
         boolean lends =
@@ -65,9 +69,17 @@ public final class LogBudget {
         long markBytes = marks.isOn() ? marks.bytes(HeapLevel.WARNING) : marks.maxBytes() / 2;
         // The log of many entities is full before each snapshot, which must not cause a warning.
         if (stateInFile) markBytes -= marks.stepBytes();
-        int loanPercent = stateInFile ? WITH_CHANGES_PERCENT : 100;
-        long otherBytes = Math.max(0, collected.leftBytes() - logBytes * loanPercent / 100);
-        return (markBytes - otherBytes) / budget.groups() * 100 / loanPercent;
+        long otherBytes = Math.max(0, collected.leftBytes() - logBytes * loanPercent() / 100);
+        return (markBytes - otherBytes) / budget.groups() * 100 / loanPercent();
+    }
+
+    private int loanPercent() {
+        return stateInFile ? WITH_CHANGES_PERCENT : 100;
+    }
+
+    /** About how much of the heap the log takes beyond its share. */
+    public long borrowedBytes() {
+        return borrowedBytes;
     }
 
     /** The limit that the log should have, by which snapshots are spaced. */

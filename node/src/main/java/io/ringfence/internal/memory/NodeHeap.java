@@ -25,6 +25,11 @@ public final class NodeHeap implements Extension {
     private static final FactoryId<NodeHeap> ID = new FactoryId<>(NodeHeap::startOn);
     private static final long THREAD_IDLE_SECONDS = 10;
 
+    /** A snapshot may end between a collection and its report, so a loan counts for this long. */
+    private static final long LOAN_MILLIS = 5_000;
+
+    private record Loan(long bytes, long atMillis) {}
+
     private final Heap heap = Heap.ofThisJvm();
     private final Consumer<Heap.Collected> listener = this::onCollected;
     private final long originNanos = System.nanoTime();
@@ -36,6 +41,9 @@ public final class NodeHeap implements Extension {
 
     /** The bytes that were accepted, and that the measure does not know of yet. */
     private final AtomicLong acceptedBytes = new AtomicLong();
+
+    /** The largest recent one. */
+    private volatile Loan loan = new Loan(0, 0);
 
     private volatile long slackBytes;
     private volatile HeapReading reading;
@@ -85,6 +93,16 @@ public final class NodeHeap implements Extension {
 
     void accepted(long bytes) {
         if (acceptedBytes.addAndGet(bytes) > slackBytes) report();
+    }
+
+    /** Each replica reports what all logs would have borrowed if they were like its own. */
+    public void borrowed(long bytes) {
+        if (bytes > 0 && bytes >= borrowedBytes(0)) loan = new Loan(bytes, nowMillis());
+    }
+
+    private long borrowedBytes(long pauseMillis) {
+        Loan last = loan;
+        return nowMillis() - pauseMillis - last.atMillis() > LOAN_MILLIS ? 0 : last.bytes();
     }
 
     /** A replica has rebuilt its state from a snapshot and entries of that size. */
@@ -148,6 +166,7 @@ public final class NodeHeap implements Extension {
     private synchronized void onCollected(Heap.Collected collected) {
         if (stopped) return;
         if (acceptedBytes.getAndSet(0) > 0) measure.accepted(0, nowMillis());
+        measure.borrowed(borrowedBytes(0));
         if (collected.complete()) measure.collectedFully(collected.leftBytes(), nowMillis());
         else measure.collectedPartly(collected.leftBytes(), nowMillis());
         publish();
@@ -155,7 +174,7 @@ public final class NodeHeap implements Extension {
 
     private void publish() {
         reading = measure.reading();
-        log.measured(reading, nowMillis());
+        if (!measure.isPassing() || log.hasWarned()) log.measured(reading, nowMillis());
         slackBytes = stopped ? Long.MAX_VALUE : measure.slackBytes();
         long dueAtMillis = measure.dueAtMillis();
         if (stopped || collecting || dueAtMillis == timerAtMillis) return;
@@ -194,6 +213,7 @@ public final class NodeHeap implements Extension {
         boolean skipped = !result.complete() && heap.isSupported() && !heap.ignoresRequests();
         if (!skipped || !measure.skipped(nowMillis())) {
             warnIfUnmeasured(!result.complete());
+            measure.borrowed(borrowedBytes(tookMillis));
             measure.requested(before, result, tookMillis, nowMillis());
         }
         publish();

@@ -228,4 +228,23 @@ class HeapMeasureTest {
         measure.collectedPartly(72 * MB, now);
         assertThat(level()).isEqualTo(FULL);
     }
+
+    @Test
+    void aLevelThatOnlyTheLoansOfLogsCauseIsPassingUnlessTheNodeIsFull() {
+        measure.borrowed(25 * MB);
+        assertThat(requested(55, true)).isEqualTo(HeapLevel.WARNING);
+        assertThat(measure.isPassing()).isTrue();
+
+        // The snapshot has ended, and what it has freed is still garbage.
+        measure.borrowed(0);
+        measure.collectedPartly(54 * MB, now);
+        assertThat(measure.isPassing()).isTrue();
+
+        requested(52, true);
+        assertThat(measure.isPassing()).isFalse();
+
+        measure.borrowed(25 * MB);
+        assertThat(requested(71, true)).isEqualTo(HeapLevel.FULL);
+        assertThat(measure.isPassing()).isFalse();
+    }
 }

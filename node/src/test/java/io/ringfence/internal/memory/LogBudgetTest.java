@@ -44,7 +44,25 @@ class LogBudgetTest {
         LogBudget entities = new LogBudget(new MemoryBudget(200 * MIB, () -> 1), true);
         Heap.Collected last = new Heap.Collected(100 * MIB, true);
         entities.update(0, new HeapReading(HeapLevel.ROOM, 0, 1_000 * MIB, 700 * MIB), last, last);
-        assertThat(last.leftBytes() + 2 * entities.limitBytes()).isBetween(450 * MIB, 500 * MIB);
+        assertThat(last.leftBytes() + withChanges(entities.limitBytes()))
+                .isBetween(440 * MIB, 450 * MIB);
+    }
+
+    @Test
+    void aLogOfEntitiesAndItsChangesStayWithinTheShareAndBorrowTheRest() {
+        LogBudget entities = new LogBudget(new MemoryBudget(200 * MIB, () -> 1), true);
+        Heap.Collected last = new Heap.Collected(550 * MIB, true);
+        HeapReading reading = new HeapReading(HeapLevel.WARNING, 0, 1_000 * MIB, 700 * MIB);
+        entities.update(0, reading, last, last);
+        assertThat(withChanges(entities.limitBytes())).isBetween(99 * MIB, 100 * MIB);
+        assertThat(entities.borrowedBytes()).isZero();
+
+        entities.update(entities.limitBytes() + 40 * MIB, reading, last, last);
+        assertThat(entities.borrowedBytes()).isEqualTo(withChanges(40 * MIB));
+    }
+
+    private static long withChanges(long logBytes) {
+        return logBytes * LogBudget.HEAP_PERCENT / 100 + logBytes;
     }
 
     @Test
