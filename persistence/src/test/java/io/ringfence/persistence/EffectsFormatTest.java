@@ -239,4 +239,16 @@ class EffectsFormatTest {
                                 .acknowledgement())
                 .isEqualTo(new Acknowledgement("o", EventId.ZERO));
     }
+
+    @Test
+    void anEntryCountsAsLargeAsItsChangesOnEveryReplica() {
+        for (EntryEffects effects : List.of(EntryEffects.NONE, EFFECTS)) {
+            Content content = Content.Decided.of(EVENTS, effects).withChangeBytes(500_000);
+            byte[] bytes = EntryCodec.encode(Entry.of(ID, 5, content));
+
+            assertThat(bytes).hasSizeLessThan(1_000);
+            assertThat(EntryCodec.decode(bytes).content()).isEqualTo(content);
+            assertThat(EntryCodec.decode(bytes).sizeBytes()).isEqualTo(500_000);
+        }
+    }
 }

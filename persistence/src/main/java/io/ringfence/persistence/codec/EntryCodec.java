@@ -140,6 +140,7 @@ public final class EntryCodec {
         }
         if (content instanceof Content.Decided c) {
             record.addAllMetadata(c.metadata().pairs()).setCommandType(c.commandType());
+            record.setChangeBytes(c.changeBytes());
             if (c.effects().isEmpty()) return record.setDecided(decided(c));
             return record.setDecidedWithEffects(
                     Proto.DecidedWithEffects.newBuilder()
@@ -181,7 +182,8 @@ public final class EntryCodec {
                         : Optional.empty(),
                 effects,
                 metadata(entry),
-                entry.getCommandType());
+                entry.getCommandType(),
+                entry.getChangeBytes());
     }
 
     private static Metadata metadata(Proto.Entry p) {

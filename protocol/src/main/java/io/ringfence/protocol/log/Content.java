@@ -56,6 +56,8 @@ public sealed interface Content {
      * @param metadata of the command
      * @param commandType for the inspector; empty unless the leader's node has it turned on. For an
      *     entity's decision without events it is {@code TYPE/KIND/KEY}
+     * @param changeBytes what the events take in a replica's heap until the next snapshot, if that
+     *     exceeds the size of the entry; otherwise 0. The entry then counts as this large
      */
     record Decided(
             List<Payload> events,
@@ -64,7 +66,8 @@ public sealed interface Content {
             Optional<InSession> session,
             EntryEffects effects,
             Metadata metadata,
-            String commandType)
+            String commandType,
+            int changeBytes)
             implements Content {
         public Decided {
             events = List.copyOf(events);
@@ -72,6 +75,21 @@ public sealed interface Content {
                     && !(events.isEmpty() && reply.size() == 0 && effects.isEmpty())) {
                 throw new IllegalArgumentException("what is refused changes nothing");
             }
+            if (changeBytes < 0) {
+                throw new IllegalArgumentException("invalid size: " + changeBytes + " bytes");
+            }
+        }
+
+        /** Counts with its own size. */
+        public Decided(
+                List<Payload> events,
+                Payload reply,
+                Optional<String> refusal,
+                Optional<InSession> session,
+                EntryEffects effects,
+                Metadata metadata,
+                String commandType) {
+            this(events, reply, refusal, session, effects, metadata, commandType, 0);
         }
 
         /** Without metadata. */
@@ -101,6 +119,11 @@ public sealed interface Content {
         /** The entry for a rejected command. */
         public static Decided refused(String why, Optional<InSession> session) {
             return new Decided(List.of(), Payload.EMPTY, Optional.of(why), session);
+        }
+
+        public Decided withChangeBytes(int bytes) {
+            return new Decided(
+                    events, reply, refusal, session, effects, metadata, commandType, bytes);
         }
     }
 

@@ -128,8 +128,9 @@ public final class Entry {
     }
 
     /**
-     * An upper bound on the bytes that this entry takes in a batch. It depends only on replicated
-     * data, and the formula must never change, because it determines where snapshots are taken.
+     * An upper bound on the bytes that this entry takes in a batch, and on those of its changes
+     * (ADR 0063). It depends only on replicated data, and the formula must never change for an
+     * existing entry, because it determines where snapshots are taken.
      */
     public int sizeBytes() {
         if (sizeBytes == 0) sizeBytes = computeSizeBytes();
@@ -149,7 +150,8 @@ public final class Entry {
             bytes += c.effects().sizeBytes() + c.metadata().sizeBytes();
             if (!c.commandType().isEmpty()) bytes += 8 + 3 * c.commandType().length();
             // At most three bytes of UTF-8 for a char.
-            return bytes + c.refusal().map(why -> 3 * why.length()).orElse(0);
+            bytes += c.refusal().map(why -> 3 * why.length()).orElse(0);
+            return Math.max(bytes, c.changeBytes());
         }
         if (content instanceof Content.MembersChanged c) {
             Members m = c.members();
