@@ -98,6 +98,16 @@ public record EntityStorage(EntityFiles files) implements StateStorage {
     }
 
     @Override
+    public int changeBytes(Object before, Object after) {
+        return ((EntityMap) after).changeBytes((EntityMap) before);
+    }
+
+    @Override
+    public long shrunkBytes(Object state) {
+        return ((EntityMap) state).shrunkBytes();
+    }
+
+    @Override
     public <C> ReadAhead<C> readAhead(StateMachine<?, C, ?> machine) {
         return new EntityReads<>((EventSourcedMachine<?, C, ?, ?>) machine, files);
     }

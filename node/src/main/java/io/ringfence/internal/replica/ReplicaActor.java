@@ -442,9 +442,11 @@ public final class ReplicaActor extends EventSourcedBehavior<ReplicaMessage, Eve
     private Effect<Event, ReplicaState> onTaken(ReplicaState state, Taken m) {
         if (!applier.isCurrent(m.generation())) return Effect().none();
         if (m.message() instanceof Local.SnapshotWritten written) {
+            boolean needsRoom =
+                    disk.needsRoom(state, written.snapshot(), applier.taker().writtenBytes());
             applier.taker().onEnded();
             volatileState = logKeeper.limited(state, volatileState);
-            return decide(state, new Local.SnapshotWritten(written.snapshot(), disk.isFull()));
+            return decide(state, new Local.SnapshotWritten(written.snapshot(), needsRoom));
         }
         return decide(state, m.message());
     }

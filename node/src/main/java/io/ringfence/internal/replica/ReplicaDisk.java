@@ -18,8 +18,11 @@ import java.util.Optional;
  * @param files the directory of its entities
  */
 record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements SnapshotRoom {
-    /** About the most that successive snapshots of segments do not share. */
+    /** The most that a previous snapshot of segments may take besides the newest. */
     private static final long REPLACED_BYTES_MAX = 256 << 20;
+
+    /** No snapshot is taken or dropped only to free less than this. */
+    private static final long FREED_BYTES_MIN = 16 << 20;
 
     private boolean isUsed() {
         return files.isPresent() || disk.hasDatabase();
@@ -38,7 +41,7 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
         long previousBytes = bytes(state.snapshots().before());
         int copies = files.isPresent() ? 2 : 1;
         long replacedBytes = stateBytes;
-        if (files.isPresent() && Feature.SEGMENTS.isActive(state.log().format())) {
+        if (files.isPresent() && isSegmented(state)) {
             copies = disk.hasDatabase() && hasFewVoters(state) ? 2 : 1;
             replacedBytes = copies * Math.min(stateBytes, REPLACED_BYTES_MAX);
             previousBytes =
@@ -54,6 +57,27 @@ record ReplicaDisk(NodeDisk disk, String group, Optional<Path> files) implements
                         previousBytes,
                         bytesAfterSnapshot(state),
                         copies * writing));
+    }
+
+    /** Whether deletes have freed a quarter of the entities, however small their entries are. */
+    static boolean isWorthASnapshot(ReplicaState state, long shrunkBytes) {
+        return shrunkBytes >= Math.max(FREED_BYTES_MIN, bytes(state.snapshot()) / 4);
+    }
+
+    /**
+     * Whether the replica's newest snapshot should not stay beside the one that it has just taken.
+     * After a few small deletes the two may share no segment, and the marks keep no room for that.
+     *
+     * @param writtenBytes at least the size of the new segments
+     */
+    boolean needsRoom(ReplicaState state, Snapshot taken, long writtenBytes) {
+        long replacedBytes = bytes(state.snapshot()) - taken.bytes() + writtenBytes;
+        long bytesMax = Math.min(REPLACED_BYTES_MAX, taken.bytes() + FREED_BYTES_MIN);
+        return isFull() || (files.isPresent() && replacedBytes > bytesMax && isSegmented(state));
+    }
+
+    private static boolean isSegmented(ReplicaState state) {
+        return Feature.SEGMENTS.isActive(state.log().format());
     }
 
     /** Whether the other voters would be no quorum, and so could not rebuild this replica. */

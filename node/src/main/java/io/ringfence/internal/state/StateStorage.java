@@ -49,6 +49,16 @@ public interface StateStorage {
     /** Compares a state with the one that it was derived from. */
     Growth growth(Object before, Object after);
 
+    /** What the heap holds for the decision between those states only until the next snapshot. */
+    default int changeBytes(Object before, Object after) {
+        return 0;
+    }
+
+    /** About how much a snapshot of that state would take off the files. */
+    default long shrunkBytes(Object state) {
+        return 0;
+    }
+
     /** A new instance for one actor. */
     default <C> ReadAhead<C> readAhead(StateMachine<?, C, ?> machine) {
         return new ReadAhead<>() {};

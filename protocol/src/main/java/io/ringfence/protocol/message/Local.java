@@ -117,9 +117,9 @@ public sealed interface Local extends Message {
     /**
      * To a replica: the snapshot that it requested is complete and durable.
      *
-     * @param diskFull whether the node rejects new data because of its disk
+     * @param needsRoom whether the disk needs the room of the previous snapshot
      */
-    record SnapshotWritten(Snapshot snapshot, boolean diskFull) implements Local {
+    record SnapshotWritten(Snapshot snapshot, boolean needsRoom) implements Local {
         public SnapshotWritten(Snapshot snapshot) {
             this(snapshot, false);
         }

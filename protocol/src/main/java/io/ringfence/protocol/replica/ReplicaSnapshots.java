@@ -162,9 +162,10 @@ final class ReplicaSnapshots {
         Index cut =
                 SnapshotPositions.compactionIndex(
                         settings, volatileState.logLimit(), s.log(), taken.index(), s.snapshot());
-        // A full group gets no further entry, so no later snapshot would free the larger one.
-        Optional<Snapshot> larger = s.snapshot().filter(before -> before.bytes() > taken.bytes());
-        if (m.diskFull() && larger.isPresent()) cut = cut.max(larger.get().index().next());
+        // A full or idle group gets no further entry, so no later snapshot would free that room.
+        Optional<Snapshot> costly =
+                s.snapshot().filter(before -> taken.segmented() || before.bytes() > taken.bytes());
+        if (m.needsRoom() && costly.isPresent()) cut = cut.max(costly.get().index().next());
         cut = cut.max(rules.purged(s.log(), taken.index()));
         EntryId base = s.log().idAt(cut).orElseThrow();
         Snapshot recorded = taken.withCopyOf(taken.copyOf().or(() -> copyOf(s, volatileState)));

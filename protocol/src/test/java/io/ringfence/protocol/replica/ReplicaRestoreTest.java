@@ -94,6 +94,17 @@ class ReplicaRestoreTest {
         assertThat(equalSize.state().snapshots().before()).contains(AT_4);
     }
 
+    @Test
+    void aPreviousSnapshotMakesRoomForOneOfSegmentsEvenIfThatIsLarger() {
+        Snapshot larger = AT_8.withSegments(1, 1_000);
+
+        ReplicaScene lacking = afterTwoSnapshots(new Local.SnapshotWritten(larger, true));
+        ReplicaScene withRoom = afterTwoSnapshots(new Local.SnapshotWritten(larger, false));
+
+        assertThat(lacking.state().snapshots().before()).isEmpty();
+        assertThat(withRoom.state().snapshots().before()).contains(AT_4);
+    }
+
     private static ReplicaScene afterTwoSnapshots(Local.SnapshotWritten second) {
         return takingAndFollowing(1, TEN, 9).on(new Local.SnapshotWritten(AT_4)).on(second);
     }
