@@ -40,7 +40,9 @@ public enum Feature {
     SEGMENTS(5),
 
     /** A message names the pair of keys between which it keeps its order (ADR 0069). */
-    MESSAGE_PAIRS(6);
+    MESSAGE_PAIRS(6),
+    /** An entity's timer may fire before the earlier ones of other entities (ADR 0085). */
+    TIMERS_BY_KEY(6);
 
     /** The newest data format that this build knows. */
     public static final int HIGHEST_FORMAT = values()[values().length - 1].format;

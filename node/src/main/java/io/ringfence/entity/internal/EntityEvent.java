@@ -89,7 +89,7 @@ public record EntityEvent(String id, byte[] event, Write write, byte[] value, Si
     public static boolean postpones(Content.Decided decided) {
         return decided.effects().isEmpty()
                 && decided.events().size() == 1
-                && CODEC.decode(decided.events().get(0).toByteArray()).side.fires();
+                && CODEC.decode(decided.events().get(0).toByteArray()).side.postpones();
     }
 
     EntityMap applyTo(EntityMap entities) {

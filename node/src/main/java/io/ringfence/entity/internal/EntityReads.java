@@ -6,17 +6,24 @@ import io.ringfence.entity.internal.store.EntityFiles;
 import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.internal.state.ReadAhead;
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.StateUnavailable;
+import io.ringfence.protocol.format.Feature;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-/** Loads entities in one {@link ReadBatch} at a time, and decodes each request once. */
+/**
+ * Loads the entities of requests and those of timers, each in one {@link ReadBatch} at a time, so
+ * that neither waits for the other. Decodes each request once.
+ */
 final class EntityReads<C> implements ReadAhead<C> {
     /** How many of the waiting requests, and how many timers, one batch covers. */
     private static final int WINDOW = 256;
@@ -26,22 +33,77 @@ final class EntityReads<C> implements ReadAhead<C> {
     private final EventSourcedMachine<?, C, ?, ?> machine;
     private final EntityFiles files;
     private IdentityHashMap<Payload, Decoded<C>> decoded = new IdentityHashMap<>();
-    private Optional<ReadBatch> batch = Optional.empty();
-
-    /** Nothing proceeds during a batch, so that its requests are also replicated together. */
-    private boolean loading;
+    private final Lane ofRequests = new Lane();
+    private final Lane ofTimers = new Lane();
 
     /** A state with its next stored timers, which another thread reads. */
     private record TimerRead(
-            EntityMap before, CompletableFuture<EntityMap> after, long sinceNanos) {}
+            EntityMap before, CompletableFuture<EntityMap> after, long sinceNanos) {
+        boolean continues(EntityMap now) {
+            return before.timers().window().horizon().equals(now.timers().window().horizon());
+        }
+
+        /** Empty if a snapshot has overtaken the read, which then has to be repeated. */
+        Optional<EntityMap> resultFor(EntityMap now) {
+            try {
+                return now.withTimersOf(after.join());
+            } catch (CompletionException e) {
+                if (now.isReadable() && !before.isReadable()) return Optional.empty();
+                Throwable cause = e.getCause();
+                throw new StateUnavailable("the timers cannot be read: " + cause, cause);
+            }
+        }
+    }
 
     /** The state whose stored timers the actor waits for, until their read starts. */
     private Optional<EntityMap> missingTimers = Optional.empty();
 
     private Optional<TimerRead> timerRead = Optional.empty();
 
-    /** The entity that the actor waits for. */
-    private Optional<String> missing = Optional.empty();
+    private final class Lane {
+        private Optional<ReadBatch> batch = Optional.empty();
+
+        /** Nothing proceeds during a batch, so that its entries are also replicated together. */
+        private boolean loading;
+
+        /** The entity that the actor waits for. */
+        private Optional<String> missing = Optional.empty();
+
+        boolean isLoaded(EntityMap state, Optional<String> id) {
+            missing = id.filter(each -> !isLoaded(state, each));
+            return missing.isEmpty();
+        }
+
+        private boolean isLoaded(EntityMap state, String id) {
+            loading = loading && !batch.orElseThrow().isDone();
+            if (loading) {
+                batch.orElseThrow().requireProgress();
+                return false;
+            }
+            return state.isInMemory(id) || (batch.isPresent() && batch.get().offer(id));
+        }
+
+        boolean needsBatch() {
+            return !loading && missing.isPresent();
+        }
+
+        void load(EntityMap state, Stream<String> next, Runnable onLoaded) {
+            if (!needsBatch()) return;
+            Set<String> ids = new LinkedHashSet<>();
+            ids.add(missing.orElseThrow());
+            next.filter(id -> !state.isInMemory(id)).forEachOrdered(ids::add);
+            missing = Optional.empty();
+            loading = true;
+            batch = Optional.of(ReadBatch.start(files, ids, onLoaded));
+        }
+
+        void free() {
+            missing = Optional.empty();
+            if (batch.isEmpty() || !batch.get().isDone()) return;
+            batch = Optional.empty();
+            loading = false;
+        }
+    }
 
     EntityReads(EventSourcedMachine<?, C, ?, ?> machine, EntityFiles files) {
         this.machine = machine;
@@ -50,44 +112,52 @@ final class EntityReads<C> implements ReadAhead<C> {
 
     @Override
     public boolean isLoaded(Object state, Payload request, int format) {
-        missing = id(request, format).filter(id -> !isLoaded(state, id));
-        return missing.isEmpty();
+        return ofRequests.isLoaded((EntityMap) state, keyOf(request, format));
     }
 
     @Override
     public boolean isLoaded(Object state, ScheduledTimer timer) {
-        missing = Optional.of(EntityIds.ownerOf(timer.key())).filter(id -> !isLoaded(state, id));
-        return missing.isEmpty();
+        timerRead = timerRead.filter(read -> read.continues((EntityMap) state));
+        return ofTimers.isLoaded((EntityMap) state, Optional.of(EntityIds.ownerOf(timer.key())));
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // equal states may have other windows
+    public boolean hasTimersByKey(int format) {
+        return Feature.TIMERS_BY_KEY.isActive(format);
+    }
+
+    @Override
+    public List<ScheduledTimer> timersOf(
+            Object state, Payload request, int format, PendingEffects heap) {
+        String id = keyOf(request, format).orElse(null);
+        if (id == null) return List.of();
+        EntityMap entities = (EntityMap) state;
+        List<ScheduledTimer> all = new ArrayList<>();
+        for (var each : StoredEntity.of(entities.get(id)).timers().entrySet()) {
+            String key = EntityIds.timer(id, each.getKey());
+            if (each.getValue() == StoredEntity.IN_HEAP) heap.timer(key).ifPresent(all::add);
+            else all.add(entities.timers().withFailures(new ScheduledTimer(key, each.getValue())));
+        }
+        return all;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the state is an EntityMap
     public <S> Optional<S> withMoreTimers(S state) {
-        TimerRead read = timerRead.filter(each -> each.before() == state).orElse(null);
-        missingTimers = read == null ? Optional.of((EntityMap) state) : Optional.empty();
-        if (read == null) return Optional.empty();
-        if (!read.after().isDone()) {
+        EntityMap now = (EntityMap) state;
+        TimerRead read = timerRead.filter(each -> each.continues(now)).orElse(null);
+        if (read != null && !read.after().isDone()) {
+            missingTimers = Optional.empty();
             ReadBatch.requireProgress(files, read.sinceNanos());
             return Optional.empty();
         }
-        try {
-            return Optional.of((S) read.after().join());
-        } catch (CompletionException e) {
-            throw new StateUnavailable("the timers cannot be read: " + e.getCause(), e.getCause());
-        }
+        Optional<EntityMap> more = read == null ? Optional.empty() : read.resultFor(now);
+        missingTimers = more.isEmpty() ? Optional.of(now) : Optional.empty();
+        return (Optional<S>) more;
     }
 
-    private boolean isLoaded(Object state, String id) {
-        timerRead = Optional.empty();
-        loading = loading && !batch.orElseThrow().isDone();
-        if (loading) {
-            batch.orElseThrow().requireProgress();
-            return false;
-        }
-        return ((EntityMap) state).isInMemory(id) || (batch.isPresent() && batch.get().offer(id));
-    }
-
-    private Optional<String> id(Payload request, int format) {
+    @Override
+    public Optional<String> keyOf(Payload request, int format) {
         Decoded<C> known = decoded.get(request);
         if (known != null && known.format() == format) return Optional.of(known.id());
         try {
@@ -110,12 +180,13 @@ final class EntityReads<C> implements ReadAhead<C> {
     public boolean needsBatch(int waiting) {
         // A retry or a rejected request is never taken.
         if (decoded.size() > waiting) decoded = new IdentityHashMap<>();
-        if (waiting > 0) return missingTimers.isPresent() || (!loading && missing.isPresent());
-        timerRead = Optional.empty();
-        if (batch.isPresent() && batch.get().isDone()) {
-            batch = Optional.empty();
-            loading = false;
+        if (waiting > 0) {
+            return missingTimers.isPresent() || ofRequests.needsBatch() || ofTimers.needsBatch();
         }
+        missingTimers = Optional.empty();
+        timerRead = Optional.empty();
+        ofRequests.free();
+        ofTimers.free();
         return false;
     }
 
@@ -133,17 +204,14 @@ final class EntityReads<C> implements ReadAhead<C> {
             after.whenComplete((read, failure) -> onLoaded.run());
             timerRead = Optional.of(new TimerRead(before, after, System.nanoTime()));
             missingTimers = Optional.empty();
-            return;
         }
-        Set<String> ids = new LinkedHashSet<>();
-        ids.add(missing.orElseThrow());
-        Stream.concat(
-                        timers.limit(WINDOW).map(timer -> EntityIds.ownerOf(timer.key())),
-                        requests.limit(WINDOW).flatMap(each -> id(each, format).stream()))
-                .filter(id -> !((EntityMap) state).isInMemory(id))
-                .forEachOrdered(ids::add);
-        missing = Optional.empty();
-        loading = true;
-        batch = Optional.of(ReadBatch.start(files, ids, onLoaded));
+        ofRequests.load(
+                (EntityMap) state,
+                requests.limit(WINDOW).flatMap(each -> keyOf(each, format).stream()),
+                onLoaded);
+        ofTimers.load(
+                (EntityMap) state,
+                timers.limit(WINDOW).map(timer -> EntityIds.ownerOf(timer.key())),
+                onLoaded);
     }
 }

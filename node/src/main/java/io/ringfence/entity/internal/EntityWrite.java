@@ -34,7 +34,7 @@ final class EntityWrite {
     private SortedMap<String, Long> timers;
 
     private Effects inHeap = Effects.NONE;
-    private boolean fires;
+    private boolean firesEarliest;
 
     EntityWrite(EntityMap entities, String id) {
         byte[] value = entities.get(id);
@@ -44,10 +44,7 @@ final class EntityWrite {
         this.storedBytes = EntityMap.encodedBytes(id, value);
     }
 
-    /**
-     * The event that moves the first stored timer to that later one. It needs none of the user's
-     * code.
-     */
+    /** The event that moves a stored timer to that later one. It needs none of the user's code. */
     static EntityEvent postponing(EntityMap entities, ScheduledTimer later) {
         EntityWrite write = new EntityWrite(entities, EntityIds.ownerOf(later.key()));
         String name = EntityIds.nameOf(later.key());
@@ -78,8 +75,10 @@ final class EntityWrite {
     /** The decision is that of this timer. Call it first. */
     void fired(String name) {
         Long atMillis = timers().remove(name);
-        fires = atMillis != null && atMillis != StoredEntity.IN_HEAP;
-        if (fires) removed.add(new ScheduledTimer(EntityIds.timer(id, name), atMillis));
+        if (atMillis == null || atMillis == StoredEntity.IN_HEAP) return;
+        ScheduledTimer timer = new ScheduledTimer(EntityIds.timer(id, name), atMillis);
+        removed.add(timer);
+        firesEarliest = timer.compareTo(entities.timers().window().next()) <= 0;
     }
 
     void cancel(String name) {
@@ -125,7 +124,7 @@ final class EntityWrite {
                 leftBytes == 0 || storedBytes - leftBytes >= FREED_BYTES_MIN
                         ? storedBytes - leftBytes
                         : 0;
-        SideChanges side = new SideChanges(freedBytes, fires, removed, added);
+        SideChanges side = new SideChanges(freedBytes, firesEarliest, removed, added);
         return new EntityEvent(id, event, write, value, side.isEmpty() ? SideChanges.NONE : side);
     }
 }

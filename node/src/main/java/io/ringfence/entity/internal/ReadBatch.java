@@ -116,7 +116,7 @@ final class ReadBatch {
     }
 
     /**
-     * Puts the entity back into the cache, if this batch has loaded it from the current table.
+     * Puts the entity into the cache, if this batch has loaded it from the current table.
      *
      * @throws StateUnavailable if its read has failed
      */

@@ -48,9 +48,8 @@ record EntityJson(EntityMachine machine) {
         if (decided.events().isEmpty()) return own;
         SideChanges side = event(decided.events().get(decided.events().size() - 1)).side();
         Set<String> cancelled = new LinkedHashSet<>(own.cancelled());
-        side.removed().stream()
-                .skip(side.fires() ? 1 : 0)
-                .forEach(timer -> cancelled.add(timer.key()));
+        side.removed().forEach(timer -> cancelled.add(timer.key()));
+        own.fired().ifPresent(cancelled::remove);
         side.added().forEach(timer -> cancelled.remove(timer.key()));
         return new EntryEffects(
                 own.fired(),

@@ -19,6 +19,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.Metadata;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.Sent;
 import io.ringfence.protocol.effects.StateUnavailable;
@@ -34,6 +35,7 @@ import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.EffectsLimits;
 import io.ringfence.protocol.types.TypeReaders;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -108,6 +110,22 @@ public record EventDecider<S, C>(
     @Override
     public boolean isLoaded(S state, ScheduledTimer timer) {
         return reads.isLoaded(state, timer);
+    }
+
+    @Override
+    public boolean hasTimersByKey(int format) {
+        return reads.hasTimersByKey(format);
+    }
+
+    @Override
+    public List<ScheduledTimer> timersOf(
+            S state, Payload command, int format, PendingEffects heap) {
+        return reads.timersOf(state, command, format, heap);
+    }
+
+    @Override
+    public Optional<String> keyOfWaiting(Payload command, int format) {
+        return reads.keyOf(command, format);
     }
 
     @Override

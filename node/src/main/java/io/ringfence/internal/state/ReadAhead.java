@@ -1,7 +1,9 @@
 package io.ringfence.internal.state;
 
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -25,6 +27,22 @@ public interface ReadAhead<C> {
         return Optional.empty();
     }
 
+    /** See {@code DecidingState.Decider.hasTimersByKey}. */
+    default boolean hasTimersByKey(int format) {
+        return false;
+    }
+
+    /** See {@code DecidingState.Decider.timersOf}. */
+    default List<ScheduledTimer> timersOf(
+            Object state, Payload request, int format, PendingEffects heap) {
+        return List.of();
+    }
+
+    /** The key of a waiting request, which is decoded only once. Empty if it is unknown. */
+    default Optional<String> keyOf(Payload request, int format) {
+        return Optional.empty();
+    }
+
     /** The decoded request, if {@link #isLoaded} has decoded it. */
     default Optional<C> take(Payload request) {
         return Optional.empty();
@@ -35,7 +53,7 @@ public interface ReadAhead<C> {
         return false;
     }
 
-    /** Starts the batch that {@link #needsBatch} has asked for. Another thread calls back. */
+    /** Starts the reads that {@link #needsBatch} has asked for. Other threads call back. */
     default void load(
             Object state,
             Stream<ScheduledTimer> timers,

@@ -1,17 +1,21 @@
 package io.ringfence.protocol.leader;
 
 import io.ringfence.protocol.Payload;
+import io.ringfence.protocol.effects.Envelope;
 import io.ringfence.protocol.message.Local.Propose;
 import io.ringfence.protocol.message.MachineMessage.Acknowledge;
 import io.ringfence.protocol.message.Message;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.pcollections.TreePMap;
 
 /**
  * The requests that wait for the timers that are due, for their entities to be loaded, or for the
  * leader's turn, in the order of their arrival. They are served in rounds. A round has one time: it
  * fires the timers that are due by then, and then decides on the requests that had arrived when it
- * started. So no decision sees an overdue timer, and no timer can starve a request.
+ * started. So no decision sees an overdue timer, and no timer can starve a request. Among entities,
+ * a request waits only for the timers of its own.
  *
  * @param all the requests, keyed by an increasing sequence number
  * @param roundEnd the number of the last request of the current round
@@ -31,10 +35,15 @@ public record DeferredRequests(
 
     static final DeferredRequests NONE = new DeferredRequests(TreePMap.empty(), 0, 0, 0, NOT_HELD);
 
-    /** A command, or an acknowledgement with a command. */
-    public record Request(long number, Message message, int bytes) {
+    /** A command, or an acknowledgement with a command. It arrived at that replicated time. */
+    public record Request(long number, Message message, int bytes, long arrivalMillis) {
         public Payload command() {
             return commandOf(message);
+        }
+
+        /** False for a message and for a handler's command, which keep their order across keys. */
+        boolean isOfClient() {
+            return message instanceof Propose m && Envelope.of(m.metadata()).isEmpty();
         }
     }
 
@@ -93,6 +102,18 @@ public record DeferredRequests(
                 roundEnd,
                 roundMillis,
                 heldUntilMillis);
+    }
+
+    /** Moves those requests behind all others, and so into the next round. */
+    DeferredRequests yielding(Predicate<Request> moves) {
+        TreePMap<Long, Request> after = all;
+        long next = Math.max(roundEnd, all.lastKey()) + 1;
+        for (Map.Entry<Long, Request> each : all.entrySet()) {
+            if (moves.test(each.getValue())) {
+                after = after.minus(each.getKey()).plus(next++, each.getValue());
+            }
+        }
+        return new DeferredRequests(after, bytes, roundEnd, roundMillis, heldUntilMillis);
     }
 
     /** The request ids that the leader's actor assigned. */

@@ -4,6 +4,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Index;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.LeaderSettings;
+import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.Acknowledgement;
 import io.ringfence.protocol.effects.Acknowledgement.Kind;
@@ -14,6 +15,7 @@ import io.ringfence.protocol.effects.Freeze;
 import io.ringfence.protocol.effects.Metadata;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.format.Feature;
+import io.ringfence.protocol.leader.DeferredRequests.Request;
 import io.ringfence.protocol.log.Content;
 import io.ringfence.protocol.log.Entry;
 import io.ringfence.protocol.log.Log;
@@ -25,13 +27,23 @@ import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.session.DecidingState;
 import io.ringfence.protocol.session.DecidingState.Acknowledged;
 import io.ringfence.protocol.session.MessageOrder;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /** Decides on commands, due timers and outbox acknowledgements (ADR 0056). */
 final class LeaderCommands {
     /** Limits the timers and deferred requests per step, so that the leader stays responsive. */
     private static final int STEP_ENTRIES_MAX = 256;
+
+    /** A backlog keeps this much uncommitted at most, because a command queues behind it. */
+    private static final int BACKLOG_ENTRIES_MAX = 1_024;
+
+    private static final long BACKLOG_BYTES_MAX = 1 << 20;
+
+    /** A request with more due timers of its own lets the requests of other keys pass. */
+    private static final int OWN_TIMERS_MAX = 4;
 
     private final SafetyRules rules;
     private final LeaderAdmission admission;
@@ -57,7 +69,8 @@ final class LeaderCommands {
     void onHold(LeaderStep step) {
         if (step.state().phase() != LeaderPhase.SERVING) return;
         Replication r = step.replication();
-        if (!rules.mayHold(!r.deferred().isEmpty())) return;
+        // A backlog fills the appends anyway, and leaves no pause in which a turn could start.
+        if (!rules.mayHold(!r.deferred().isEmpty()) || hasBacklog(r, now(step))) return;
         step.become(r.with(r.deferred().heldUntil(step.now() + DeferredRequests.HELD_MILLIS_MAX)));
     }
 
@@ -86,12 +99,8 @@ final class LeaderCommands {
             Rejection full = new Rejection.Overloaded(step.settings().heartbeatMillis());
             step.act(new LeaderAction.Reject(request, full));
         } else {
-            step.become(
-                    step.replication()
-                            .with(
-                                    deferred.plus(
-                                            new DeferredRequests.Request(
-                                                    request, message, bytes))));
+            Request waiting = new Request(request, message, bytes, now);
+            step.become(step.replication().with(deferred.plus(waiting)));
         }
     }
 
@@ -130,29 +139,88 @@ final class LeaderCommands {
             stamp = Math.max(r.log().stampMillis(), deferred.roundMillis());
             step.become(r.with(deferred));
         }
-        if (awaitsRead(r, stamp, ready)) return false;
-        if (nextTimerMillis(r) <= stamp) return fire(step, stamp);
-        if (!ready) return false;
-        step.become(r.with(deferred.withoutFirst()));
-        decide(step, deferred.first().message(), stamp);
+        if (hasBacklog(r, stamp) && rules.passesOtherTimers()) return alternate(step, stamp, ready);
+        if (nextTimerMillis(r) <= stamp) return fireNext(step, stamp);
+        if (!ready || !isLoaded(r, deferred.first().message())) return false;
+        decideFirst(step, stamp);
         return true;
+    }
+
+    /** Whether timers may be due that only the requests of their own keys wait for (ADR 0085). */
+    private static boolean hasBacklog(Replication r, long stamp) {
+        return nextTimerMillis(r) <= stamp && deciding(r).orElseThrow().hasTimersByKey();
+    }
+
+    /** Serves a request and fires a timer, so that neither side starves or waits for the other. */
+    private boolean alternate(LeaderStep step, long stamp, boolean ready) {
+        boolean served = ready && serveFirst(step, stamp);
+        boolean hasRoom =
+                served ? LeaderLogLimit.rejection(step, 0).isEmpty() : hasSpareRoom(step.state());
+        boolean due = nextTimerMillis(step.replication()) <= stamp;
+        return (due && hasRoom && fireNext(step, stamp)) || served;
+    }
+
+    /** Decides on the first request, or fires a timer of its key. False if it has to wait. */
+    private boolean serveFirst(LeaderStep step, long stamp) {
+        DecidingState<?> state = deciding(step.replication()).orElseThrow();
+        Request first = step.replication().deferred().first();
+        if (!state.isLoaded(first.command())) return false;
+        List<ScheduledTimer> own = rules.firesBefore(state.dueTimersOf(first.command(), stamp));
+        if (own.isEmpty()) {
+            decideFirst(step, stamp);
+            return true;
+        }
+        if (awaitsCommit(own, step.state())) return false;
+        fire(step, own.get(0), stamp);
+        // Only timers that were due on arrival count, or repeating ones would starve the request.
+        if (own.size() > OWN_TIMERS_MAX
+                && own.get(OWN_TIMERS_MAX).atMillis() <= first.arrivalMillis()) {
+            Replication r = step.replication();
+            step.become(r.with(r.deferred().yielding(inOrderWith(first, state))));
+        }
+        return true;
+    }
+
+    /** Many timers of one key are a backlog too, although a request waits for them. */
+    private static boolean awaitsCommit(List<ScheduledTimer> own, LeaderState s) {
+        return own.size() > OWN_TIMERS_MAX && isQueueLong(s);
+    }
+
+    private static Predicate<Request> inOrderWith(Request first, DecidingState<?> state) {
+        if (!first.isOfClient()) return each -> !each.isOfClient();
+        Optional<String> key = state.keyOf(first.command());
+        return each -> each.isOfClient() && state.keyOf(each.command()).equals(key);
+    }
+
+    private void decideFirst(LeaderStep step, long stamp) {
+        DeferredRequests deferred = step.replication().deferred();
+        step.become(step.replication().with(deferred.withoutFirst()));
+        decide(step, deferred.first().message(), stamp);
     }
 
     /** See {@link LeaderRules#awaitsRead}. */
     static boolean awaitsRead(LeaderState s) {
-        if (s.phase() != LeaderPhase.SERVING) return false;
+        return s.phase() == LeaderPhase.SERVING && awaits(s, false);
+    }
+
+    /** Whether nothing can proceed until a read ends, or else until there is spare room. */
+    private static boolean awaits(LeaderState s, boolean orRoom) {
         Replication r = s.replication().orElseThrow();
         long stamp = LeaderClock.timeMillis(s);
         boolean ready = isReady(r.deferred(), s.clock().nowMillis());
         if (ready) {
             stamp = Math.max(r.log().stampMillis(), r.deferred().inRound(stamp).roundMillis());
         }
-        return awaitsRead(r, stamp, ready);
-    }
-
-    private static boolean awaitsRead(Replication r, long stamp, boolean ready) {
-        if (nextTimerMillis(r) <= stamp) return !deciding(r).orElseThrow().isNextTimerLoaded();
-        return ready && !isLoaded(r, r.deferred().first().message());
+        if (nextTimerMillis(r) > stamp) {
+            return ready && !isLoaded(r, r.deferred().first().message());
+        }
+        boolean timerWaits = !deciding(r).orElseThrow().isNextTimerLoaded();
+        if (!hasBacklog(r, stamp)) return timerWaits;
+        if (ready && isLoaded(r, r.deferred().first().message())) {
+            Payload first = r.deferred().first().command();
+            return orRoom && awaitsCommit(deciding(r).orElseThrow().dueTimersOf(first, stamp), s);
+        }
+        return timerWaits || (orRoom && !hasSpareRoom(s));
     }
 
     private static boolean isLoaded(Replication r, Message request) {
@@ -161,7 +229,7 @@ final class LeaderCommands {
     }
 
     /** Fires the next timer, or moves the horizon. Returns false if that needs a read first. */
-    private boolean fire(LeaderStep step, long stamp) {
+    private boolean fireNext(LeaderStep step, long stamp) {
         Replication r = step.replication();
         DecidingState<?> state = deciding(r).orElseThrow();
         if (state.isAtHorizon()) {
@@ -169,10 +237,15 @@ final class LeaderCommands {
             read.ifPresent(step::become);
             return read.isPresent();
         }
-        ScheduledTimer timer = rules.firesNext(state.nextTimer(), state.effects(), stamp);
-        int version = r.log().version();
-        append(step, state.fire(timer, nextId(step), stamp, version, g -> growth.refusal(step, g)));
+        if (!state.isNextTimerLoaded()) return false;
+        fire(step, rules.firesNext(state.nextTimer(), state.effects(), stamp), stamp);
         return true;
+    }
+
+    private void fire(LeaderStep step, ScheduledTimer timer, long stamp) {
+        DecidingState<?> state = deciding(step.replication()).orElseThrow();
+        int version = step.replication().log().version();
+        append(step, state.fire(timer, nextId(step), stamp, version, g -> growth.refusal(step, g)));
     }
 
     private void decide(LeaderStep step, Message message, long stamp) {
@@ -354,7 +427,7 @@ final class LeaderCommands {
             next = Math.min(nextTimerMillis(r), LeaderClock.timeMillis(s) + leftMillis);
         }
         boolean member = r.membership().members().voter(s.seat().localReplica()).isPresent();
-        return next == Long.MAX_VALUE || !member || !hasRoom(s) || awaitsRead(s)
+        return next == Long.MAX_VALUE || !member || !hasRoom(s) || awaits(s, true)
                 ? OptionalLong.empty()
                 : OptionalLong.of(next);
     }
@@ -368,11 +441,26 @@ final class LeaderCommands {
         Replication r = s.replication().orElseThrow();
         LeaderSettings settings = s.seat().settings();
         if (LeaderLogLimit.rejection(new LeaderStep(s), 0).isPresent()) return false;
-        Index local = r.progress().get(s.seat().localReplica()).match();
-        long pending = r.log().lastId().index().minus(r.commitIndex().min(local));
+        long pending = pendingEntries(s);
         return pending == 0
                 || (pending < settings.pendingEntriesMax() / 2
                         && r.pendingBytes() < settings.pendingBytesMax() / 2);
+    }
+
+    /** Whether a backlog may go on without delaying the next command. */
+    private static boolean hasSpareRoom(LeaderState s) {
+        return !isQueueLong(s) && LeaderLogLimit.hasSpareRoom(new LeaderStep(s));
+    }
+
+    private static boolean isQueueLong(LeaderState s) {
+        return pendingEntries(s) >= BACKLOG_ENTRIES_MAX
+                || s.replication().orElseThrow().pendingBytes() >= BACKLOG_BYTES_MAX;
+    }
+
+    private static long pendingEntries(LeaderState s) {
+        Replication r = s.replication().orElseThrow();
+        Index local = r.progress().get(s.seat().localReplica()).match();
+        return r.log().lastId().index().minus(r.commitIndex().min(local));
     }
 
     private static long nextTimerMillis(Replication r) {

@@ -45,34 +45,43 @@ final class LeaderLogLimit {
 
     /** Why the logs have no room for a command of that size. */
     static Optional<Rejection> rejection(LeaderStep step, int bytes) {
+        return rejectionLeaving(step, bytes <= SMALL_COMMAND_BYTES_MAX ? 0 : 1);
+    }
+
+    /** Whether the logs have more room than a backlog of timers must leave to commands. */
+    static boolean hasSpareRoom(LeaderStep step) {
+        return rejectionLeaving(step, 2).isEmpty();
+    }
+
+    /** {@code reserves} is how many times its reserve each log must have free. */
+    private static Optional<Rejection> rejectionLeaving(LeaderStep step, int reserves) {
         Log log = step.replication().log();
-        boolean small = bytes <= SMALL_COMMAND_BYTES_MAX;
         Progress local = local(step);
-        if (mustWait(log, local, small)) return Optional.of(full(step, local));
+        if (mustWait(log, local, reserves)) return Optional.of(full(step, local));
         LogLimit limit = local.room().limit();
         long freeBytes = limit.bytes() - log.sizeBytes();
-        long neededBytes = small ? 0 : limit.reserveBytes();
+        long neededBytes = reserves * limit.reserveBytes();
         Progress lacking = null;
         for (Progress p : step.replication().progress().values()) {
             if (isAwaited(step, p) && freeBytes - savedBytes(step, p) <= neededBytes) {
                 String reason = "writes are slowed until " + p.replica() + " has caught up";
                 return Optional.of(overloaded(WAIT, reason));
             }
-            if (mustWait(log, p, small) && isResponsiveVoter(step, p)) lacking = p;
+            if (mustWait(log, p, reserves) && isResponsiveVoter(step, p)) lacking = p;
         }
         if (freeBytes <= neededBytes) return Optional.of(full(step, local));
-        if (lacking == null || hasQuorumWithRoom(step, small)) return Optional.empty();
+        if (lacking == null || hasQuorumWithRoom(step, reserves)) return Optional.empty();
         return Optional.of(full(step, lacking));
     }
 
     /** Whether the replica's log is full, or its snapshot has released no more room yet. */
-    private static boolean mustWait(Log log, Progress p, boolean small) {
-        return lacksRoom(log, p, small, p.room().limit().savedBytes());
+    private static boolean mustWait(Log log, Progress p, int reserves) {
+        return lacksRoom(log, p, reserves, p.room().limit().savedBytes());
     }
 
     /** A snapshot that is installed replaces the log, so the receiver's room does not count. */
-    private static boolean lacksRoom(Log log, Progress p, boolean small, long savedBytes) {
-        long neededBytes = small ? 0 : p.room().limit().reserveBytes();
+    private static boolean lacksRoom(Log log, Progress p, int reserves, long savedBytes) {
+        long neededBytes = reserves * p.room().limit().reserveBytes();
         return p.room().freeBytes(log.totalBytes(log.lastId().index())) - neededBytes <= savedBytes
                 && p.open()
                 && p.catchUp().isEmpty();
@@ -84,10 +93,10 @@ final class LeaderLogLimit {
                 && step.members().quorum().all().contains(p.replica());
     }
 
-    private static boolean hasQuorumWithRoom(LeaderStep step, boolean small) {
+    private static boolean hasQuorumWithRoom(LeaderStep step, int reserves) {
         Set<ReplicaId> withRoom = new TreeSet<>();
         for (Progress p : step.replication().progress().values()) {
-            if (isResponsiveVoter(step, p) && !mustWait(step.replication().log(), p, small)) {
+            if (isResponsiveVoter(step, p) && !mustWait(step.replication().log(), p, reserves)) {
                 withRoom.add(p.replica());
             }
         }
@@ -126,12 +135,12 @@ final class LeaderLogLimit {
 
     /** Such a replica cannot confirm a snapshot, and to wait for it would stop the writes. */
     static boolean isFullAndFailing(LeaderStep step, Progress p) {
-        return p.room().limit().failing() && lacksRoom(step.replication().log(), p, false, 0);
+        return p.room().limit().failing() && lacksRoom(step.replication().log(), p, 1, 0);
     }
 
     /** Whether the replica's log is full, and no snapshot of its own will compact it. */
     static boolean staysFull(Log log, Progress p) {
-        return isStuck(p) && lacksRoom(log, p, false, 0);
+        return isStuck(p) && lacksRoom(log, p, 1, 0);
     }
 
     private static boolean isStuck(Progress p) {
@@ -142,7 +151,7 @@ final class LeaderLogLimit {
         String full =
                 ("the log of " + p.replica() + " has reached its limit of ")
                         + (p.room().limit().bytes() / KIB + " KiB");
-        if (!lacksRoom(step.replication().log(), p, false, 0) && p.room().limit().isPacing()) {
+        if (!lacksRoom(step.replication().log(), p, 1, 0) && p.room().limit().isPacing()) {
             return overloaded(
                     WAIT,
                     "writes are slowed while the log of " + p.replica() + " waits for a snapshot");
@@ -194,7 +203,7 @@ final class LeaderLogLimit {
         boolean waits =
                 p.replica().equals(step.localReplica())
                         ? isHigh(step)
-                        : lacksRoom(step.replication().log(), p, false, 0);
+                        : lacksRoom(step.replication().log(), p, 1, 0);
         return (waits || p.room().limit().isPacing())
                 && !isStuck(p)
                 && p.inFlight().isEmpty()

@@ -22,8 +22,6 @@ import io.ringfence.protocol.StreamId;
 import io.ringfence.protocol.Term;
 import io.ringfence.protocol.TermFence;
 import io.ringfence.protocol.TypeShape;
-import io.ringfence.protocol.effects.PendingEffects;
-import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.format.Feature;
 import io.ringfence.protocol.log.Growth;
 import io.ringfence.protocol.log.Log;
@@ -50,7 +48,7 @@ import java.util.TreeSet;
  * The decisions that safety depends on, one method each. Mutation tests disable one at a time, and
  * the simulator must then find a violation. Only this package can override them.
  */
-public class SafetyRules extends SnapshotSafetyRules {
+public class SafetyRules extends TimerSafetyRules {
     /** The production rules. */
     public static final SafetyRules ALL = new SafetyRules();
 
@@ -473,16 +471,6 @@ public class SafetyRules extends SnapshotSafetyRules {
     /** A frozen partition takes messages, but no commands of clients (ADR 0076). */
     public boolean heedsFreeze(boolean message) {
         return !message;
-    }
-
-    /** Commands also wait for a due horizon, because an unread timer may be due (ADR 0085). */
-    public boolean defersCommands(boolean atHorizon) {
-        return true;
-    }
-
-    /** The timers in the heap and those on disk fire in one order. */
-    public ScheduledTimer firesNext(ScheduledTimer earliest, PendingEffects heap, long nowMillis) {
-        return earliest;
     }
 
     /** The error of a dead letter takes only the room that its outbox has (ADR 0065). */

@@ -92,6 +92,20 @@ public record DecidingState<S>(
         }
 
         /**
+         * Whether each decision and each timer sees only the state of one key. Timers then keep
+         * their order only within a key, and a command waits only for {@link #timersOf} its key.
+         */
+        default boolean hasTimersByKey(int format) {
+            return false;
+        }
+
+        /** The timers of a loaded command's key, in any order. Those in the heap are included. */
+        default List<ScheduledTimer> timersOf(
+                S state, Payload command, int format, PendingEffects heap) {
+            return List.of();
+        }
+
+        /**
          * The timers that are part of the state. None has the key of a timer in {@link
          * PendingEffects}. The decision of {@link #onTimer} removes its timer, and stores others
          * for a millisecond later at the earliest.
@@ -101,16 +115,16 @@ public record DecidingState<S>(
         }
 
         /**
-         * The same state with a later horizon. Empty until the disk was read. Commands and timers
-         * wait only while the horizon is due, so the state may have changed since the read started.
+         * The same state with a later horizon. Empty until the disk was read. The state may have
+         * changed since the read started.
          */
         default Optional<S> withMoreTimers(S state) {
             return Optional.empty();
         }
 
         /**
-         * Replaces the first stored timer with that later one. Throws only if a read from disk
-         * fails.
+         * Replaces the stored timer of the same key with that later one. Throws only if a read from
+         * disk fails.
          */
         default EncodedDecision<S> postponed(S state, ScheduledTimer later, int format) {
             throw new IllegalStateException("the state machine stores no timers");
@@ -139,6 +153,11 @@ public record DecidingState<S>(
          */
         default Optional<String> keyOf(Payload command, int format) {
             return Optional.empty();
+        }
+
+        /** Like {@link #keyOf}, but cheap to repeat while the command is deferred. */
+        default Optional<String> keyOfWaiting(Payload command, int format) {
+            return keyOf(command, format);
         }
 
         /** The {@link Sent#pair} of a handler's command for that event. Never throws. */
@@ -282,6 +301,22 @@ public record DecidingState<S>(
         return new Timers<>(this).next();
     }
 
+    public Optional<String> keyOf(Payload command) {
+        return machine.keyOfWaiting(command, format);
+    }
+
+    public boolean hasTimersByKey() {
+        return machine.hasTimersByKey(format);
+    }
+
+    /** The timers of a loaded command's key that are due by then, in their order. */
+    public List<ScheduledTimer> dueTimersOf(Payload command, long stampMillis) {
+        return machine.timersOf(state, command, format, effects).stream()
+                .filter(timer -> timer.atMillis() <= stampMillis)
+                .sorted()
+                .toList();
+    }
+
     /** Whether stored timers have to be read before it is known which timer is the next. */
     public boolean isAtHorizon() {
         return new Timers<>(this).isAtHorizon();
@@ -410,7 +445,8 @@ public record DecidingState<S>(
     }
 
     /**
-     * Fires the next timer, which must be due, or postpones it if its decision is a rejection.
+     * Fires a timer, which must be due and the next of its key, or postpones it if its decision is
+     * a rejection.
      *
      * @param refusal why the group has no room for a decision with that growth
      */

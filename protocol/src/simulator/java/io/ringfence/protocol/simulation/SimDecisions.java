@@ -53,7 +53,7 @@ final class SimDecisions {
     private final Map<SimNode, Offered> offered = new HashMap<>();
     private final SimEffects effects = new SimEffects();
     private final SimReads reads = new SimReads();
-    private final SimStoredTimers storedTimers = new SimStoredTimers();
+    private final SimStoredTimers storedTimers = new SimStoredTimers(effects.owners());
     private SimGrowth.Decider decider = SimDecisions::decide;
     private long made;
     private long refused;

@@ -132,6 +132,7 @@ final class SimEffects {
     private final Set<EventId> delivered = new HashSet<>();
     private final SimReadModel readModel = new SimReadModel();
     private final SimDeadLetters deadLetters = new SimDeadLetters();
+    private final SimTimerOwners owners = new SimTimerOwners();
     private boolean premature;
     private boolean skipsCountAsWritten;
     private boolean deliveriesCountAsWritten = true;
@@ -148,6 +149,10 @@ final class SimEffects {
 
     SimDeadLetters deadLetters() {
         return deadLetters;
+    }
+
+    SimTimerOwners owners() {
+        return owners;
     }
 
     void countSkipsAsWritten() {
@@ -271,8 +276,19 @@ final class SimEffects {
 
     private NavigableMap<String, Long> timers(Step previous, Entry entry, Content.Decided c) {
         NavigableMap<String, Long> before = previous.timers();
+        Optional<String> moved =
+                SimTimerStore.postpones(c.events())
+                        ? Optional.of(SimTimerStore.changes(c.events()).get(0).timer().key())
+                        : Optional.empty();
+        int owner =
+                c.effects()
+                        .fired()
+                        .or(() -> moved)
+                        .map(owners::ofTimer)
+                        .orElseGet(() -> owners.ofDecision(entry.id()));
         Optional<String> due =
                 before.entrySet().stream()
+                        .filter(timer -> owners.ofTimer(timer.getKey()) == owner)
                         .filter(timer -> timer.getValue() <= entry.stampMillis())
                         .min(
                                 Map.Entry.<String, Long>comparingByValue()
@@ -283,9 +299,8 @@ final class SimEffects {
             Ledger.check(c.effects().fired().equals(due), IN_ORDER, "at", entry, before);
             after.remove(due.get());
             fired++;
-        } else if (SimTimerStore.postpones(c.events())) {
-            String key = SimTimerStore.changes(c.events()).get(0).timer().key();
-            Ledger.check(due.equals(Optional.of(key)), IN_ORDER, "at", entry, before);
+        } else if (moved.isPresent()) {
+            Ledger.check(due.equals(moved), IN_ORDER, "at", entry, before);
         } else if (!c.events().isEmpty() || c.refusal().isPresent()) {
             // A frozen partition holds its timers, and still decides on messages (ADR 0076).
             boolean frozen = previous.pending().isFrozen();

@@ -118,6 +118,7 @@ final class SimLeaders {
         world.releases().onLeader(n, before, messages);
         LogLedger.onLeader(n, before);
         SimHolds.onLeader(n, before);
+        ledger.decisions().effects().owners().onLeader(n, before);
         if (hosts.hasRealTime()) world.times().onLeader(n, before, messages);
         for (LeaderAction action : decision.actions()) perform(n, action);
         if (trace.isOn() && before.phase() != n.leader.phase()) {

@@ -4,6 +4,7 @@ import io.ringfence.protocol.EntryId;
 import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.effects.EncodedDecision;
 import io.ringfence.protocol.effects.EntryEffects;
+import io.ringfence.protocol.effects.PendingEffects;
 import io.ringfence.protocol.effects.ScheduledTimer;
 import io.ringfence.protocol.effects.TimerWindow;
 import io.ringfence.protocol.format.Feature;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keeps most timers of a state machine on a slow disk, and the others in the heap. A key moves
@@ -36,12 +38,18 @@ final class SimStoredTimers {
     /** The last read that each leader has completed. */
     private final Map<SimNode, Read> reads = new HashMap<>();
 
+    private final SimTimerOwners owners;
     private boolean active;
     private long completed;
 
-    /** Half of the runs with timers store them. */
+    SimStoredTimers(SimTimerOwners owners) {
+        this.owners = owners;
+    }
+
+    /** Half of the runs with timers store them, and half of those have several entities. */
     static SimFeature feature(Simulation run) {
         boolean drawn = run.draws().has(FEATURE, 50);
+        boolean byKey = run.draws().has(SimTimerOwners.FEATURE, 50);
         SimStoredTimers timers = run.world().ledger().decisions().storedTimers();
         return new SimFeature() {
             @Override
@@ -49,6 +57,9 @@ final class SimStoredTimers {
                 if (!drawn || !run.settings().effects()) return;
                 run.recorded("store-timers");
                 timers.activate();
+                if (!byKey) return;
+                run.recorded("timers-by-key");
+                timers.owners.activate();
             }
         };
     }
@@ -87,6 +98,7 @@ final class SimStoredTimers {
             implements Decider<State> {
         @Override
         public EncodedDecision<State> decide(State state, Entry command, int version, int format) {
+            disk.owners.onDecided(command);
             EncodedDecision<EntryId> made = plain.decide(state.plain(), command, version, format);
             return format < Feature.EFFECTS.format()
                     ? with(made, new State(made.after(), state.timers()))
@@ -106,7 +118,7 @@ final class SimStoredTimers {
             if (made.refusal().isPresent()) return with(made, state);
             Map<String, ScheduledTimer> left = new HashMap<>(state.timers().disk());
             List<Change> changes = new ArrayList<>();
-            wanted.fired().map(left::remove).ifPresent(t -> changes.add(new Change(Kind.DUE, t)));
+            wanted.fired().map(left::remove).ifPresent(t -> changes.add(state.timers().due(t)));
             List<String> ended = new ArrayList<>(wanted.cancelled());
             wanted.scheduled().forEach(timer -> ended.add(timer.key()));
             for (String key : ended) {
@@ -145,6 +157,22 @@ final class SimStoredTimers {
         }
 
         @Override
+        public boolean hasTimersByKey(int format) {
+            return disk.owners.isActive();
+        }
+
+        @Override
+        public List<ScheduledTimer> timersOf(
+                State state, Payload command, int format, PendingEffects heap) {
+            return Stream.concat(state.timers().disk().values().stream(), heap.timers().stream())
+                    .filter(
+                            timer ->
+                                    disk.owners.ofTimer(timer.key())
+                                            == disk.owners.ofCommand(command))
+                    .toList();
+        }
+
+        @Override
         public TimerWindow storedTimers(State state) {
             return state.timers().window();
         }
@@ -164,7 +192,7 @@ final class SimStoredTimers {
         public EncodedDecision<State> postponed(State state, ScheduledTimer later, int format) {
             List<Change> changes =
                     List.of(
-                            new Change(Kind.DUE, storedTimers(state).next()),
+                            state.timers().due(state.timers().disk().get(later.key())),
                             new Change(Kind.STORED, later));
             List<Payload> events = List.of(SimTimerStore.event(SimTimerStore.POSTPONED, changes));
             State after = new State(state.plain(), state.timers().after(events));

@@ -28,7 +28,7 @@ record SimTimerStore(TreePMap<String, ScheduledTimer> disk, long boundMillis, Ti
     enum Kind {
         STORED,
         CANCELLED,
-        /** It has fired, or is postponed. */
+        /** It has fired, or is postponed, and was the earliest. */
         DUE
     }
 
@@ -76,6 +76,11 @@ record SimTimerStore(TreePMap<String, ScheduledTimer> disk, long boundMillis, Ti
 
     static boolean postpones(List<Payload> events) {
         return !events.isEmpty() && events.get(0).utf8().startsWith(POSTPONED + MARK);
+    }
+
+    /** The timer fires or is postponed. For the store, one that passes others is cancelled. */
+    Change due(ScheduledTimer timer) {
+        return new Change(timer.compareTo(window.next()) <= 0 ? Kind.DUE : Kind.CANCELLED, timer);
     }
 
     SimTimerStore after(List<Payload> events) {

@@ -485,6 +485,12 @@ public enum Mutant {
     HORIZON_IGNORED(TimerMutants.HORIZON_IGNORED),
     /** A due timer in the heap fires before an earlier one on disk. */
     HEAP_TIMERS_FIRST(TimerMutants.HEAP_TIMERS_FIRST),
+    /** A command of an entity waits for all due timers. */
+    OTHER_TIMERS_AWAITED(TimerMutants.OTHER_TIMERS_AWAITED),
+    /** A command of an entity waits for no timer. */
+    OWN_TIMERS_PASSED(TimerMutants.OWN_TIMERS_PASSED),
+    /** The due timers of a command's entity fire with the latest first. */
+    OWN_TIMERS_REVERSED(TimerMutants.OWN_TIMERS_REVERSED),
     /** A leader holds requests again that already wait. */
     HELD_AGAIN(LogMutants.HELD_AGAIN),
     /** A leader appends commands whatever the limit of its log. */

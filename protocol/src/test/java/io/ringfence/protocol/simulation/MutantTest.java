@@ -7,6 +7,7 @@ import io.ringfence.protocol.partition.PartitionMutant;
 import io.ringfence.protocol.replica.Mutant;
 import io.ringfence.protocol.replica.SafetyRules;
 import io.ringfence.protocol.replica.SnapshotSafetyRules;
+import io.ringfence.protocol.replica.TimerSafetyRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
@@ -73,7 +74,10 @@ class MutantTest {
 
     /** Only runs with stored timers can find these. */
     private static final Set<Mutant> OF_TIMERS =
-            EnumSet.of(Mutant.HORIZON_IGNORED, Mutant.HEAP_TIMERS_FIRST);
+            EnumSet.range(Mutant.HORIZON_IGNORED, Mutant.OWN_TIMERS_REVERSED);
+
+    private static final Set<Mutant> OF_TIMERS_BY_KEY =
+            EnumSet.range(Mutant.OTHER_TIMERS_AWAITED, Mutant.OWN_TIMERS_REVERSED);
 
     /** Only runs with limited logs can find these. */
     private static final Set<Mutant> OF_LOGS =
@@ -126,6 +130,7 @@ class MutantTest {
             draws.with("effects", true).with("data format of steps", true);
         }
         draws.with(SimStoredTimers.FEATURE, OF_TIMERS.contains(mutant));
+        draws.with(SimTimerOwners.FEATURE, OF_TIMERS_BY_KEY.contains(mutant));
         if (OF_TIMERS.contains(mutant)) draws.with("effects", true);
         if (OF_HEAPS.contains(mutant)) draws.with("full heaps", true);
         if (mutant == Mutant.UPDATES_FILL_THE_DISK) {
@@ -159,6 +164,7 @@ class MutantTest {
         }
         assertThat(switchedOff)
                 .containsAll(rules(SafetyRules.class))
+                .containsAll(rules(TimerSafetyRules.class))
                 .containsAll(rules(SnapshotSafetyRules.class));
     }
 

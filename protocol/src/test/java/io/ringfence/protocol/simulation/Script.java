@@ -141,6 +141,7 @@ final class Script {
                     nodes(w[1]).forEach(n -> n.taker.millis = Long.parseLong(w[2]));
             case "file" -> node(w[1]).hasFile = true;
             case "store-timers" -> world.ledger().decisions().storedTimers().activate();
+            case "timers-by-key" -> world.ledger().decisions().effects().owners().activate();
             case "break-read" -> world.ledger().decisions().reads().failNext(true);
             case "mend-read" -> world.ledger().decisions().reads().failNext(false);
             case "hide-log-limit" -> node(w[1]).hidesLogLimit = true;

@@ -47,10 +47,10 @@ public final class EntityFiles implements EntityTable.Source {
         private Loaded(EntityTable table, String id) {
             this.table = table;
             this.id = id;
-            this.value = new EntityCache.Value(id, table == null ? null : table.get(id));
+            this.value = new EntityCache.Value(id, table == null ? null : table.peek(id));
         }
 
-        /** Puts the value into the cache again. False if it has to be loaded from a newer table. */
+        /** Puts the value into the cache. False if it has to be loaded from a newer table. */
         public boolean offer() {
             if (table != null) table.remember(id, value);
             return table == current;

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -298,6 +299,19 @@ public final class EntityMap {
     public EntityMap withMoreTimers() {
         StoredTimers more = timers.reading(scan(StoredTimers.key(timers.window().horizon())));
         return new EntityMap(source, count, newest, layers, tally, more);
+    }
+
+    /**
+     * An equal state with the timers that {@link #withMoreTimers} has read for an earlier one.
+     * Empty if the heap no longer has the changes since then. Never reads the table.
+     */
+    public Optional<EntityMap> withTimersOf(EntityMap earlier) {
+        List<ChangeLayer> all = inHeap();
+        if (all.get(all.size() - 1).from() > earlier.count) return Optional.empty();
+        HeapChanges changes = new HeapChanges(all, earlier.count);
+        Run since = changes.sorted(0, changes.size()).from(new byte[] {0});
+        StoredTimers more = timers.with(earlier.timers.window(), since);
+        return Optional.of(new EntityMap(source, count, newest, layers, tally, more));
     }
 
     /** The stored timers from that position on, in the order in which they fire. Blocks. */

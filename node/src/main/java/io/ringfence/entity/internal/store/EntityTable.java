@@ -84,13 +84,22 @@ public final class EntityTable {
 
     /** Null if there is no such entity. */
     byte[] get(String id) {
+        return get(id, true);
+    }
+
+    /** Like {@link #get}, but evicts no value that a decision is about to read. */
+    byte[] peek(String id) {
+        return get(id, false);
+    }
+
+    private byte[] get(String id, boolean remembers) {
         SegmentCache segments = cache();
         EntityCache.Value cached = segments.keepsPages() ? null : values.get(id);
         if (cached != null) return cached.bytes();
         byte[] key = EntityPages.key(id);
         if (!segments.isInMemory(key)) files.beforeRead();
         byte[] value = segments.get(key);
-        if (!segments.keepsPages()) remember(id, new EntityCache.Value(id, value));
+        if (remembers && !segments.keepsPages()) remember(id, new EntityCache.Value(id, value));
         return value;
     }
 

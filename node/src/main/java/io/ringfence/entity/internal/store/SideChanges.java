@@ -14,7 +14,8 @@ import java.util.List;
  *
  * @param freedBytes by how much the entity has shrunk, so that the disk gets its space back; 0 if
  *     that is little
- * @param fires whether the first removed timer was due, and so the earliest of all stored timers
+ * @param fires whether the first removed timer was due, and the earliest of all stored timers. One
+ *     that fires before earlier ones is only removed
  * @param removed stored timers. Their failures are not recorded
  * @param added stored timers, which follow the removals
  */
@@ -75,6 +76,11 @@ public record SideChanges(
         }
         boolean fires = parts.size() > 1 && parts.get(1)[0] == FIRED;
         return new SideChanges(ByteBuffer.wrap(parts.get(0)).getInt(), fires, removed, added);
+    }
+
+    /** Whether a timer has failed, and is stored again for later. */
+    public boolean postpones() {
+        return added.size() == 1 && added.get(0).failures() > 0;
     }
 
     public boolean hasTimers() {

@@ -26,7 +26,7 @@ public record StoredTimers(SegmentLayout.Timers all, TimerWindow window) {
     private static final int PREFIX_BYTES = 1 + Long.BYTES;
     private static final int WINDOW_MAX = 2_048;
 
-    /** Commands wait for a read, so it ends after this many entries, even if all are deletions. */
+    /** Timers wait for a read, so it ends after this many entries, even if all are deletions. */
     private static final int VISITED_MAX = 32_768;
 
     /** Of a restored state. */
@@ -53,6 +53,12 @@ public record StoredTimers(SegmentLayout.Timers all, TimerWindow window) {
         int failures = entry.isDeletion() ? 0 : ByteBuffer.wrap(entry.value()).getInt();
         return new ScheduledTimer(
                 entry.text(PREFIX_BYTES), ByteBuffer.wrap(entry.key()).getLong(1), failures);
+    }
+
+    /** An entity does not record how often its timer has failed, but the window may know it. */
+    public ScheduledTimer withFailures(ScheduledTimer timer) {
+        ScheduledTimer known = window.timers().ceiling(timer);
+        return known != null && known.compareTo(timer) == 0 ? known : timer;
     }
 
     /** Adds the entries of those timers to the list. */
@@ -97,5 +103,19 @@ public record StoredTimers(SegmentLayout.Timers all, TimerWindow window) {
             if (!entries.peek().isDeletion()) timers = timers.plus(timer(entries.peek()));
         }
         return new StoredTimers(all, new TimerWindow(timers, TimerWindow.END));
+    }
+
+    /**
+     * These timers with the window of an earlier state.
+     *
+     * @param changes the last change of each key since that state, in the order of keys
+     */
+    StoredTimers with(TimerWindow earlier, Run changes) {
+        TimerWindow now = earlier;
+        for (; isTimer(changes.peek()); changes.skip()) {
+            ScheduledTimer timer = timer(changes.peek());
+            now = changes.peek().isDeletion() ? now.minus(timer) : now.plus(timer, WINDOW_MAX);
+        }
+        return new StoredTimers(all, now);
     }
 }

@@ -284,8 +284,10 @@ class EntityFilesTest {
     @ValueSource(strings = {"e/1000", "e/1000-absent"})
     void aLoadedEntityNeedsNoReadUntilTheNextTable(String id) {
         EntityFiles.Loaded loaded = replica.files.load(id);
-        assertThat(state.isInMemory(id)).isTrue();
+        loaded.offer();
         for (int n = 100; n < 200; n++) replica.files.load(id(n));
+        assertThat(state.isInMemory(id)).as("another thread's reads evict nothing").isTrue();
+        for (int n = 100; n < 200; n++) replica.files.load(id(n)).offer();
         assertThat(state.isInMemory(id)).as("the cache is bounded").isFalse();
         AtomicInteger reads = new AtomicInteger();
         replica.files.beforeRead(reads::incrementAndGet);

@@ -50,6 +50,7 @@ class StoredTimersTest {
         NavigableSet<ScheduledTimer> plain = new TreeSet<>();
         try (StoredReplica replica = new StoredReplica(data)) {
             EntityMap state = replica.files.empty().merged();
+            EntityMap read = state;
             for (int n = 0; n < 2_000; n++) {
                 ScheduledTimer fresh =
                         new ScheduledTimer(
@@ -68,10 +69,13 @@ class StoredTimersTest {
                 if (random.nextInt(100) == 0) {
                     replica.snapshot(state);
                     state = replica.restart();
+                    read = state;
                     assertThat(state.timersFrom(fresh).toList())
                             .isEqualTo(List.copyOf(plain.tailSet(fresh)));
                 }
-                if (random.nextInt(50) == 0) state = state.withMoreTimers();
+                // As on a leader, the state changes while its timers are read.
+                if (random.nextInt(20) == 0) read = state.withMoreTimers();
+                if (random.nextInt(20) == 0) state = state.withTimersOf(read).orElseThrow();
 
                 TimerWindow window = state.timers().window();
                 assertThat(List.copyOf(window.timers()))
@@ -79,6 +83,17 @@ class StoredTimersTest {
                 assertThat(state.timers().all().count()).isEqualTo(plain.size());
             }
             assertThat(state.from("")).toIterable().map(Map.Entry::getKey).containsExactly(id(0));
+        }
+    }
+
+    @Test
+    void aReadThatASnapshotHasOvertakenIsDropped() {
+        List<ScheduledTimer> all = timers(2);
+        try (StoredReplica replica = new StoredReplica(data)) {
+            EntityMap read = changed(replica.files.empty().merged(), false, List.of(), all);
+            replica.snapshot(changed(read, false, all.subList(1, 2), List.of()));
+
+            assertThat(replica.restart().withTimersOf(read)).isEmpty();
         }
     }
 
