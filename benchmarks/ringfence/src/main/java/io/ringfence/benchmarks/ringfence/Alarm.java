@@ -4,6 +4,7 @@ import io.ringfence.api.Context;
 import io.ringfence.api.Decision;
 import io.ringfence.entity.Entity;
 import java.time.Duration;
+import java.time.Instant;
 
 /** An entity with a value and one timer, which counts how often that timer has fired. */
 public final class Alarm implements Entity<Alarm.State, Alarm.Wind, Alarm.Changed, Void> {
@@ -11,7 +12,7 @@ public final class Alarm implements Entity<Alarm.State, Alarm.Wind, Alarm.Change
 
     public record State(String value, int fired) {}
 
-    public record Wind(String key, String value) {}
+    public record Wind(String key, String value, long dueMillis) {}
 
     public record Changed(State state) {}
 
@@ -37,7 +38,7 @@ public final class Alarm implements Entity<Alarm.State, Alarm.Wind, Alarm.Change
 
     @Override
     public Decision<Changed, Void> decide(State state, Context context, Wind wind) {
-        return Decision.schedule("due", context.time().plus(DELAY))
+        return Decision.schedule("due", Instant.ofEpochMilli(wind.dueMillis()))
                 .persist(new Changed(new State(wind.value(), 0)), null);
     }
 

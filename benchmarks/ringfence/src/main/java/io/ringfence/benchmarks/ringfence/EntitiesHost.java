@@ -125,7 +125,11 @@ public final class EntitiesHost {
                             .value();
             case "fill" -> each(words, this::write);
             case "churn" -> each(words, any -> writeAnyOf(Integer.parseInt(words[1])));
-            case "wind" -> each(words, this::wind);
+            case "wind" ->
+                    each(
+                            words,
+                            key -> wind(key, System.currentTimeMillis() + Alarm.DELAY.toMillis()));
+            case "wind-at" -> each(words, key -> wind(key, Long.parseLong(words[1])));
             case "fired" -> fired(Integer.parseInt(words[1]));
             case "fired-once" -> count(alarms, state -> state.fired() == 1);
             case "heap" -> liveHeapBytes(Integer.parseInt(words[1]));
@@ -334,8 +338,11 @@ public final class EntitiesHost {
         submit(() -> values.submit(new EventMap.Put("k" + key, nextValue()), TIMEOUT));
     }
 
-    private void wind(int key) {
-        submit(() -> alarms.submit(new Alarm.Wind(Alarm.key(key), nextValue()), TIMEOUT));
+    private void wind(int key, long dueMillis) {
+        submit(
+                () ->
+                        alarms.submit(
+                                new Alarm.Wind(Alarm.key(key), nextValue(), dueMillis), TIMEOUT));
     }
 
     private static String nextValue() {
