@@ -200,14 +200,22 @@ final class LeaderLogLimit {
 
     /** Whether a heartbeat is due early, to learn that the replica has more room. */
     static boolean isPollDue(LeaderStep step, Progress p) {
+        return expectsRoom(step, p)
+                && p.inFlight().isEmpty()
+                && step.now() - p.sentAtMillis() >= step.settings().heartbeatMillis() / POLLS;
+    }
+
+    /** Such a leader needs its ticks, even while it rejects every command. */
+    static boolean pollsForRoom(LeaderStep step) {
+        return step.replication().progress().values().stream().anyMatch(p -> expectsRoom(step, p));
+    }
+
+    private static boolean expectsRoom(LeaderStep step, Progress p) {
         boolean waits =
                 p.replica().equals(step.localReplica())
                         ? isHigh(step)
                         : lacksRoom(step.replication().log(), p, 1, 0);
-        return (waits || p.room().limit().isPacing())
-                && !isStuck(p)
-                && p.inFlight().isEmpty()
-                && step.now() - p.sentAtMillis() >= step.settings().heartbeatMillis() / POLLS;
+        return (waits || p.room().limit().isPacing()) && !isStuck(p);
     }
 
     /**
@@ -226,9 +234,10 @@ final class LeaderLogLimit {
         boolean hasSuccessor = false;
         for (Progress p : r.progress().values()) {
             boolean upToDate = p.open() && !p.match().isBefore(r.commitIndex().max(r.fence()));
-            if (upToDate && isResponsiveVoter(step, p) && !isStuck(p)) {
+            if (upToDate && isResponsiveVoter(step, p) && !staysFull(r.log(), p)) {
+                // A voter that has room repeats a failed snapshot only after further entries.
                 able.add(p.replica());
-                hasSuccessor |= !p.replica().equals(step.localReplica());
+                hasSuccessor |= !isStuck(p) && !p.replica().equals(step.localReplica());
             } else if (rules.othersMayReach(!LeaderQuorum.isResponsive(step, p))) {
                 // Healthy leaders would otherwise take turns for as long as that node is down.
                 if (here || !step.isGone(p.replica())) able.add(p.replica());

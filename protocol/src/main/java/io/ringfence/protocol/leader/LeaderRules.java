@@ -183,7 +183,8 @@ public final class LeaderRules {
                 && !state.reads().inFlight()
                 && !lease.isEnabled()
                 && !state.replication().orElseThrow().membership().isBusy()
-                && LeaderAppends.allCaughtUp(state);
+                && LeaderAppends.allCaughtUp(state)
+                && !LeaderLogLimit.pollsForRoom(new LeaderStep(state));
     }
 
     private void handle(LeaderStep step, Message message) {

@@ -218,6 +218,36 @@ class LeaderLogLimitTest {
                 .contains("the snapshots of r1 fail");
     }
 
+    /** Only further entries make r3 try another snapshot. */
+    @Test
+    void aVoterWhoseLastSnapshotFailedCountsForASuccessorWhileItHasRoom() {
+        limit(R1, LIMIT, true);
+        limit(R2, LIMIT, false);
+        limit(R3, 2 * LIMIT, true);
+        fill(LARGE);
+        assertThat(leader.after(1).actions(LeaderAction.HandOver.class)).hasSize(1);
+    }
+
+    /** An idle leader gets a tick only once in each heartbeat interval. */
+    @Test
+    void aLeaderThatPollsForRoomIsNotIdle() {
+        for (ReplicaId each : List.of(R1, R2, R3)) limit(each, LIMIT, false);
+        assertThat(isIdle()).isTrue();
+        save(R2, LIMIT / 2);
+        assertThat(isIdle()).as("while a snapshot sets the pace").isFalse();
+        save(R2, 0);
+        fill(LARGE);
+        assertThat(isIdle()).as("while the logs are full").isFalse();
+        for (ReplicaId each : List.of(R1, R2, R3)) limit(each, LIMIT, true);
+        assertThat(isIdle()).as("while no snapshot will make room").isTrue();
+    }
+
+    private boolean isIdle() {
+        leader.after(1);
+        respond();
+        return new LeaderRules(SafetyRules.ALL, SETTINGS, 0).isIdle(leader.state());
+    }
+
     /** The handshake of a replica that has restarted shows the no-op entry, but no limit. */
     @Test
     void aLeaderServesOnlyOnceItKnowsTheLimitOfItsLog() {
