@@ -1,22 +1,30 @@
 package io.ringfence.entities;
 
+import static io.ringfence.TestMember.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.ringfence.Group;
 import io.ringfence.ReplicaHost;
 import io.ringfence.ReplicaSetup;
+import io.ringfence.TestMember;
 import io.ringfence.TestPorts;
 import io.ringfence.TestSettings;
 import io.ringfence.entities.Shop.Order;
+import io.ringfence.internal.Contexts;
 import io.ringfence.internal.memory.NodeDisk;
 import io.ringfence.persistence.DataDirectory;
 import io.ringfence.persistence.Database;
 import io.ringfence.persistence.EmbeddedPostgres;
 import io.ringfence.protocol.ReplicaId;
 import io.ringfence.protocol.message.HeapLevel;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FullDiskTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long MIB = 1 << 20;
+    private static final Group<?, ?, ?> NOTES = Group.of("notes", new Notes()).withVoters("r1");
 
     private DataDirectory elsewhere;
     private EmbeddedPostgres server;
@@ -44,18 +53,51 @@ class FullDiskTest {
         elsewhere.close();
     }
 
-    @Test
-    void aNodeWarnsAndThenRejectsNewEntitiesButNotDeletes(@TempDir Path directory)
+    private ReplicaHost<?, ?> start(Group<?, ?, ?> group, Path directory)
             throws InterruptedException {
         Database login = server.database();
         String address = "127.0.0.1:" + TestPorts.free();
-        try (var host =
-                ReplicaSetup.of(Shop.group().withVoters("r1"), directory)
-                        .withDatabase(new Database(login.jdbcUrl(), login.user(), login.password()))
-                        .withOverrides(TestSettings.REPLICA)
-                        .withNode("r1", address)
-                        .withSeeds(address)
-                        .start()) {
+        return ReplicaSetup.of(group.withVoters("r1"), directory)
+                .withDatabase(new Database(login.jdbcUrl(), login.user(), login.password()))
+                .withOverrides(TestSettings.REPLICA)
+                .withNode("r1", address)
+                .withSeeds(address)
+                .start();
+    }
+
+    /** The deletes are too few and too small for a snapshot, and would fit into the log's tail. */
+    @Test
+    void deletesAloneGiveTheDiskBackAlsoBeforeItIsFull(@TempDir Path directory)
+            throws InterruptedException {
+        try (var host = start(NOTES, directory)) {
+            var notes = host.entities(Notes.class);
+            String text = Notes.text(200_000);
+            List<String> ids = IntStream.range(0, 200).mapToObj(n -> "n" + n).toList();
+            for (String id : ids) done(notes.submit(new Notes.Write(id, text), TIMEOUT));
+            var group = host.partitioned(NOTES);
+            var replica = group.current().orElseThrow().replica(0).orElseThrow();
+            done(replica.snapshot(TIMEOUT));
+            var segments = Contexts.of(replica).storage().segments().orElseThrow();
+            TestMember.await(
+                    host.system(),
+                    () -> assertThat(segments.listedBytes()).isGreaterThan(38 * MIB));
+
+            for (String id : ids) done(notes.submit(new Notes.Drop(id), TIMEOUT));
+
+            TestMember.await(
+                    host.system(), () -> assertThat(segmentBytes(directory)).isLessThan(17 * MIB));
+        }
+    }
+
+    private static long segmentBytes(Path directory) {
+        File[] files = directory.resolve("entities/notes-0").toFile().listFiles();
+        return Stream.of(files).mapToLong(File::length).sum();
+    }
+
+    @Test
+    void aNodeWarnsAndThenRejectsNewEntitiesButNotDeletes(@TempDir Path directory)
+            throws InterruptedException {
+        try (var host = start(Shop.group(), directory)) {
             var orders = host.entities(Order.class);
             var stock = host.entities(Shop.Stock.class);
             var update = new Shop.Stock.Add("tea", 1);

@@ -35,6 +35,9 @@ final class Notes implements Entity<Notes.Note, Notes.Command, Notes.Written, St
     /** Deletes the note, after an empty event. */
     record Delete(String id) implements Command {}
 
+    /** Deletes the note without an event, so that the entry is small. */
+    record Drop(String id) implements Command {}
+
     /** Random letters, which the journal cannot compress. */
     static String text(int length) {
         SplittableRandom random = new SplittableRandom();
@@ -72,6 +75,7 @@ final class Notes implements Entity<Notes.Note, Notes.Command, Notes.Written, St
         }
         if (command instanceof Forward c) return send(c.message()).reply("ok");
         if (command instanceof Delete) return delete().persist(new Written(""), "ok");
+        if (command instanceof Drop) return delete().reply("ok");
         return Decision.reply("refused");
     }
 

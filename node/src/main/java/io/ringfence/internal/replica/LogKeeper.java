@@ -58,6 +58,7 @@ final class LogKeeper {
     VolatileState limited(ReplicaState state, VolatileState volatileState) {
         long leaderBytes = shared.published().leaderLogBytes();
         budget.update(Math.max(state.log().sizeBytes(), leaderBytes), heap.reading());
+        heap.borrowed(budget.borrowedBytes() * shared.budget().groups());
         boolean failing = shared.published().snapshotFailure().isPresent();
         if (!failing) failures = 0;
         long diskBytes = disk.logBytes();
@@ -118,9 +119,17 @@ final class LogKeeper {
         long roomBytes = disk.logBytes();
         if (roomBytes == 0) return false;
         if (ReplicaDisk.bytesAfterSnapshot(state) > roomBytes - roomBytes / 4) return true;
+        if (ReplicaDisk.isWorthASnapshot(state, shrunkBytes())) return true;
         long pauseMillis = Math.max(FULL_PAUSE_MILLIS, 3 * pace.lastMillis());
         long idleMillis = shared.clock().nowMillis() - pace.sinceMillis();
         return disk.isFull() && (!pace.wasTimed() || idleMillis >= pauseMillis);
+    }
+
+    private long shrunkBytes() {
+        return shared.published()
+                .state()
+                .map(applied -> shared.storage().shrunkBytes(applied.state()))
+                .orElse(0L);
     }
 
     private boolean isPausing() {
