@@ -21,8 +21,11 @@ import io.ringfence.api.Partitioned;
 import io.ringfence.api.internal.Partition;
 import io.ringfence.entities.Notes.Note;
 import io.ringfence.entity.EntityClient;
+import io.ringfence.entity.internal.store.EntityMap;
 import io.ringfence.internal.Contexts;
+import io.ringfence.internal.context.GroupContext;
 import io.ringfence.internal.context.GroupEffects;
+import io.ringfence.internal.memory.MemoryBudget;
 import io.ringfence.outbox.EntityOutbox;
 import io.ringfence.protocol.Rejection;
 import io.ringfence.protocol.effects.PendingEffects;
@@ -34,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -293,6 +297,29 @@ class EntityLimitsTest {
                                 .isEqualTo((long) orders * TIMERS_EACH));
         assertThat(effects(1).timerBytes()).isZero();
         allDone(orders, n -> notes.submit(new Notes.Delete(order(n).message().id()), TIMEOUT));
+    }
+
+    /** Each timer repeats the entity's key in the heap, but not in the log. */
+    @Test
+    void manyTimersOfLongKeysSlowWritesAndStayWithinTheBudget() {
+        IntFunction<String> id = n -> key(0, "k".repeat(480) + n);
+        var replica = host.partitioned(GROUP).current().orElseThrow().replica(0).orElseThrow();
+        GroupContext shared = Contexts.of(replica);
+        LongAccumulator peakBytes = new LongAccumulator(Math::max, 0);
+
+        for (boolean schedules : List.of(true, false)) {
+            for (int n = 0; n < 24; n++) {
+                String note = id.apply(n);
+                var command = schedules ? new Notes.Remind(note, "t", 500) : new Notes.Drop(note);
+                done(notes.submit(command, TIMEOUT));
+                Object state = shared.published().state().orElseThrow().state();
+                peakBytes.accumulate(((EntityMap) state).heapBytes());
+            }
+        }
+
+        assertThat(peakBytes.get()).isLessThan(shared.budget().bytes(MemoryBudget.Buffer.LOG));
+        TestMember.await(
+                host.system(), () -> assertThat(effects(GROUP, 0).status().timers()).isZero());
     }
 
     @Test

@@ -42,7 +42,9 @@ public enum Feature {
     /** A message names the pair of keys between which it keeps its order (ADR 0069). */
     MESSAGE_PAIRS(6),
     /** An entity's timer may fire before the earlier ones of other entities (ADR 0085). */
-    TIMERS_BY_KEY(6);
+    TIMERS_BY_KEY(6),
+    /** An entry counts as large as the heap that its changes take, if that is more (ADR 0063). */
+    CHANGE_BYTES(6);
 
     /** The newest data format that this build knows. */
     public static final int HIGHEST_FORMAT = values()[values().length - 1].format;

@@ -315,6 +315,11 @@ public record EventDecider<S, C>(
         return shared.storage().growth(before, after);
     }
 
+    @Override
+    public int changeBytes(S before, S after) {
+        return shared.storage().changeBytes(before, after);
+    }
+
     private Context context(EntryId id, long stampMillis, int version, Metadata metadata) {
         return new Context(id, stampMillis, version, stampMillis - stepsMillis, metadata.values());
     }

@@ -175,6 +175,11 @@ public record DecidingState<S>(
             return Growth.UNKNOWN;
         }
 
+        /** See {@link Content.Decided#changeBytes}. Never throws. */
+        default int changeBytes(S before, S after) {
+            return 0;
+        }
+
         /** For logs and metrics: a timer has fired, or was postponed for that reason. */
         default void fired(ScheduledTimer timer, long stampMillis, Optional<String> failure) {}
 
@@ -381,7 +386,12 @@ public record DecidingState<S>(
             Content.Decided content,
             EncodedDecision<S> decision,
             Sessions after) {
-        Entry entry = Entry.of(id, stampMillis, content).attachDecoded(decision.decoded());
+        Entry entry = Entry.of(id, stampMillis, content);
+        int changeBytes = machine.changeBytes(state, decision.after());
+        if (Feature.CHANGE_BYTES.isActive(format) && changeBytes > entry.sizeBytes()) {
+            entry = Entry.of(id, stampMillis, content.withChangeBytes(changeBytes));
+        }
+        entry.attachDecoded(decision.decoded());
         PendingEffects pending =
                 effects.after(
                         id,
