@@ -56,7 +56,7 @@ class DocumentedNamesTest {
                 .map(name -> "--" + name.toLowerCase(Locale.ROOT).replace('_', '-'))
                 .isNotEmpty()
                 .allMatch(known);
-        String harness = sources(name -> name.startsWith("benchmarks/harness/src/main/"));
+        String harness = sources(name -> name.matches("benchmarks/\\w+/src/main/.*"));
         assertThat(found("benchmarks/run( [^`\n]*)", MANUAL))
                 .flatMap(line -> found("(--[a-z-]+)", line))
                 .isNotEmpty()
