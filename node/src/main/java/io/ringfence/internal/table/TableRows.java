@@ -82,7 +82,8 @@ final class TableRows<S> {
     private static final String READ_SET_ASIDE =
             """
             UNION ALL
-            SELECT CASE WHEN n.whole::boolean THEN fields[2] END, fields[3]::integer, r.changed, true
+            SELECT CASE WHEN n.whole::boolean THEN fields[2] END,
+              fields[3]::integer, r.changed, true
             FROM %s r WHERE table_name = '%s' AND key = n.k AND id = 0
             """;
 

@@ -126,8 +126,9 @@ final class PeerSegments {
 
     private Result fetchFromNewest(Peer peer, Segment segment) throws IOException {
         Listing newest = peer.newest().flatMap(head -> listing(peer, head)).orElse(null);
-        if (newest == null)
+        if (newest == null) {
             return new Result(Prospect.LOST, peer.replica() + " offers no segments");
+        }
         if (!newest.layout().contains(segment)) {
             return new Result(Prospect.SUPERSEDED, peer.replica() + " has other segments");
         }
