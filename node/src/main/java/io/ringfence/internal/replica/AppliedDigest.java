@@ -113,6 +113,11 @@ final class AppliedDigest {
         decided.events().forEach(this::add);
         if (!decided.effects().isEmpty()) add(Payload.wrap(EffectsCodec.encode(decided.effects())));
         add(decided.metadata(), decided.commandType());
+        if (decided.changeBytes() > 0) {
+            // Negative, unlike the length of any part.
+            scratch.clear().putInt(-decided.changeBytes());
+            addScratch();
+        }
     }
 
     /** Entries that earlier builds can write must keep their digest. */
