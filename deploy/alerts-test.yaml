@@ -421,6 +421,7 @@ tests:
     alert_rule_test:
       - {eval_time: 4m, alertname: RingfenceTableBehind, exp_alerts: []}
       - {eval_time: 0m, alertname: RingfenceTableStopped, exp_alerts: []}
+      - {eval_time: 4m, alertname: RingfenceTableRefusesRows, exp_alerts: []}
     promql_expr_test:
       - eval_time: 10m
         expr: sum without (alertname, alertstate) (ALERTS{alertname="RingfenceTableBehind", alertstate="firing"})

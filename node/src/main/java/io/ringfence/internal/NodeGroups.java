@@ -444,7 +444,7 @@ public final class NodeGroups {
         PublishedState published = new PublishedState(laterCommands);
         MeterFactory meters = own.with("group", roster.group());
         StateGauges.register(meters, published);
-        storage.segments().ifPresent(segments -> StateGauges.register(meters, segments));
+        StateGauges.register(meters, storage);
         // A partition follows its group.
         if (peers.isEmpty()) ReleaseGauges.register(meters, published, types);
         GroupMetrics metrics = GroupMetrics.of(meters, roster.group());

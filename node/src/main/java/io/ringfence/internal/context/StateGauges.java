@@ -4,6 +4,7 @@ import io.ringfence.ReplicaRole;
 import io.ringfence.internal.metrics.Labels;
 import io.ringfence.internal.metrics.MeterFactory;
 import io.ringfence.internal.state.SnapshotSegments;
+import io.ringfence.internal.state.StateStorage;
 import io.ringfence.protocol.LeaderPhase;
 import io.ringfence.protocol.Members;
 import io.ringfence.protocol.Resync;
@@ -35,11 +36,11 @@ public final class StateGauges {
         gauges.registerTasks();
     }
 
-    public static void register(MeterFactory meters, SnapshotSegments segments) {
+    public static void register(MeterFactory meters, StateStorage storage) {
         meters.gauge(
                 "ringfence.segments.damaged",
                 "Segments of its entities that wait for their repair.",
-                segments::damaged);
+                () -> storage.segments().map(SnapshotSegments::damaged).orElse(0));
     }
 
     private void registerLog() {
