@@ -61,39 +61,7 @@ public record OutboxStatus(
      */
     public record Call(String subject, long ageMillis, boolean slow) {}
 
-    /** Without refused rows. */
-    public OutboxStatus(
-            String name,
-            long events,
-            long bytes,
-            Optional<EntryId> oldest,
-            long ageMillis,
-            boolean handled,
-            int failures,
-            Optional<String> lastError,
-            Optional<Integer> oldestPosition,
-            Optional<String> stopped,
-            Optional<Call> call,
-            long deadLetters,
-            Optional<Long> refilled) {
-        this(
-                name,
-                events,
-                bytes,
-                oldest,
-                ageMillis,
-                handled,
-                failures,
-                lastError,
-                oldestPosition,
-                stopped,
-                call,
-                deadLetters,
-                refilled,
-                0);
-    }
-
-    /** Without a refill. */
+    /** Without a refill, and without refused rows. */
     public OutboxStatus(
             String name,
             long events,
@@ -120,7 +88,8 @@ public record OutboxStatus(
                 stopped,
                 call,
                 deadLetters,
-                Optional.empty());
+                Optional.empty(),
+                0);
     }
 
     /** Without the position of the next event, not stopped, and without a call or dead letters. */

@@ -36,7 +36,8 @@ class TableStatusTest {
                 Optional.ofNullable(stopped),
                 Optional.empty(),
                 0,
-                Optional.ofNullable(refilled));
+                Optional.ofNullable(refilled),
+                0);
     }
 
     private static String summary(int partitions, OutboxStatus... parts) {
