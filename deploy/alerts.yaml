@@ -92,7 +92,7 @@ groups:
           summary: >-
             The replica {{ $labels.peer }} of {{ $labels.group }} does not respond, and one more loss may stop the
             group. Start its node, or replace it.
-          manual: docs/operate/members.md#replace-a-dead-machine
+          manual: docs/operate/when-something-is-wrong.md#by-symptom
 
       - alert: RingfenceReplicaNotReady
         expr: |
@@ -140,7 +140,7 @@ groups:
           summary: >-
             A membership change of {{ $labels.group }} does not complete. Start the old and the new voters that
             ./ringfence members lists.
-          manual: docs/operate/members.md#good-to-know
+          manual: docs/state-machines/members.md#good-to-know
 
       - alert: RingfenceSnapshotFailing
         expr: ringfence_snapshot_failing == 1

@@ -8,7 +8,7 @@
 #   ./rollout.sh ringfence      after each later change: applying the file replaces no pod
 #
 # A replica's id is its pod's name, so it never changes for a volume. RINGFENCE_VOTERS lists the initial voters:
-# do not change it. docs/operate/kubernetes.md explains rollouts and scaling.
+# do not change it. docs/server/install.md explains the installation.
 apiVersion: v1
 kind: Service
 metadata:

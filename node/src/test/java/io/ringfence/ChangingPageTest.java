@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes are replaced one by one, by the releases that {@code docs/use/releases.md} describes:
- * each example has a group of its own.
+ * Three nodes are replaced one by one, by the releases that {@code docs/state-machines/releases.md}
+ * describes: each example has a group of its own.
  */
 @Tag("ci")
 class ChangingPageTest {
     private static final String PAGE = "releases.md";
-    private static final String MACHINES = "state-machines.md";
+    private static final String MACHINES = "writing.md";
     private static final String[] VOTERS = {"r1", "r2", "r3"};
     private static final List<String> COUNTERS = List.of("counter-rule", "counter-kind");
     private static final String ACCOUNTS = "accounts";

@@ -24,7 +24,7 @@ import javax.tools.ToolProvider;
  * @param name the name of the class
  */
 record DocumentedRelease(String name, String source) {
-    private static final Path DOCS = Path.of("../docs/use");
+    private static final Path DOCS = Path.of("../docs/state-machines");
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
 
     /** Keeps the jars of the class path open, because reading them is most of the work. */

@@ -240,7 +240,7 @@ class FailingCommandsTest {
                 .hasSize(1);
     }
 
-    /** The steps of "A replica has halted" in docs/operate/when-something-is-wrong.md. */
+    /** The steps of "Replicas differ or halt" in docs/state-machines/operation.md. */
     @Test
     void anEndlessRecursionInApplyHaltsItsGroupUntilAReleaseRejectsTheEntry() {
         assertThat(submit("halting", "7").orElseThrow()).isEqualTo(7);

@@ -123,7 +123,7 @@ class PgBouncerTest {
     private Process pooler(Database server, int port) throws IOException {
         int serverPort = URI.create(server.jdbcUrl().substring("jdbc:".length())).getPort();
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
-        String page = Files.readString(Path.of("../docs/operate/proxies.md"));
+        String page = Files.readString(Path.of("../docs/operate/backup-and-recovery.md"));
         String shown = page.split("```ini\n", 2)[1].split("```", 2)[0];
         Files.writeString(root.resolve("ini"), SETTINGS.formatted(serverPort, shown, port));
         Files.writeString(

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DocumentedCodeTest {
     private static final String API = "docs/use/java-api.md";
     private static final String SPRING = "docs/use/spring-boot.md";
-    private static final String PARTITIONS = "docs/use/partitions.md";
+    private static final String BEANS = "docs/state-machines/spring-boot.md";
+    private static final String PARTITIONS = "docs/state-machines/partitioned.md";
     private static final String EXAMPLE = "examples/spring-boot/";
 
     /** Each has a test of its own. */
@@ -44,8 +45,9 @@ class DocumentedCodeTest {
                     "README.md",
                     "docs/use/tutorial.md",
                     "docs/use/existing-cluster.md",
-                    "docs/use/java-client.md",
+                    "docs/server/java-client.md",
                     PARTITIONS,
+                    BEANS,
                     SPRING);
 
     private static final String DOWNING = "akka.cluster.downing-provider-class";
@@ -219,14 +221,14 @@ class DocumentedCodeTest {
         assertThat(code).as(said::toString).isZero();
     }
 
-    /** {@code SpringExampleIT} builds and runs it, and compiles the first block, for entities. */
+    /** {@code SpringExampleIT} builds and runs it, and compiles the block for entities. */
     @Test
     void beansAndDependenciesAreThoseOfTheExample() {
         String application =
                 Stream.of("Jobs", "FinishedJobs")
                         .map(name -> Pages.text(EXAMPLE + "src/main/java/jobs/" + name + ".java"))
                         .collect(Collectors.joining());
-        assertThat(blocks(SPRING, "java").stream().skip(1))
+        assertThat(blocks(BEANS, "java"))
                 .isNotEmpty()
                 .allSatisfy(beans -> assertThat(application).containsIgnoringWhitespaces(beans));
         assertThat(Pages.text(EXAMPLE + "build.gradle"))

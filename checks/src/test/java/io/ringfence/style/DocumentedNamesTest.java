@@ -67,7 +67,7 @@ class DocumentedNamesTest {
     @Test
     void routesAreInTheTableOfRoutes() {
         List<String> routes = new ArrayList<>();
-        for (String cell : found("(?m)^\\| (`[A-Z]+\\b[^|]*/[^|]*)", text("docs/use/http.md"))) {
+        for (String cell : found("(?m)^\\| (`[A-Z]+\\b[^|]*/[^|]*)", text("docs/server/http.md"))) {
             List<String> paths = found("(/[\\w/-]*)`", cell);
             for (String path : paths) {
                 boolean whole = path.lastIndexOf('/') > 0;
@@ -197,7 +197,16 @@ class DocumentedNamesTest {
     void theReadmeLeadsToEveryPage() {
         assertThat(Pages.manual())
                 .filteredOn(page -> page.startsWith("docs/"))
-                .allMatch(text("README.md")::contains);
+                .allMatch(DocumentedNamesTest::isListed);
+    }
+
+    /** The README lists the index of a part, and that index lists the part's pages. */
+    private static boolean isListed(String page) {
+        String index = page.replaceAll("[^/]+$", "README.md");
+        if (page.equals(index) || !Pages.manual().contains(index)) {
+            return text("README.md").contains(page);
+        }
+        return text(index).contains("(" + Path.of(page).getFileName() + ")");
     }
 
     /** Released fields and labels have such names, and stand as code. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code samples in {@code docs/use/java-client.md}. */
+/** The code samples in {@code docs/server/java-client.md}. */
 @Tag("ci")
 class DocumentedClientTest {
     private static final String ADDRESS = "http://127.0.0.1:8081";
@@ -69,7 +69,7 @@ class DocumentedClientTest {
     }
 
     private static List<String> pieces() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "use/java-client.md"));
+        String page = Files.readString(Path.of("..", "docs", "server/java-client.md"));
         Matcher each = Pattern.compile("(?ms)^```java\n(.*?)^```$").matcher(page);
         List<String> found = new ArrayList<>();
         while (each.find()) found.add(each.group(1));

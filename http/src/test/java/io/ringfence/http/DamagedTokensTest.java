@@ -151,7 +151,7 @@ class DamagedTokensTest {
     @Test
     void noDamageOfTheManualsFileGivesMoreAtAStart() throws IOException {
         List<String> manual =
-                Files.readAllLines(Path.of("../docs/operate/security.md")).stream()
+                Files.readAllLines(Path.of("../docs/server/http.md")).stream()
                         .map(String::strip)
                         .toList();
         List<String> lines =

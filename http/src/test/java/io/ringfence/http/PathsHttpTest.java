@@ -60,7 +60,7 @@ class PathsHttpTest {
 
     @Test
     void theDocumentedTransactionIsAccepted() throws IOException {
-        String manual = Files.readString(Path.of("../docs/use/http.md"));
+        String manual = Files.readString(Path.of("../docs/server/http.md"));
         int begin = manual.indexOf("{\"if\":");
         Answer answer =
                 send(
@@ -75,7 +75,7 @@ class PathsHttpTest {
     /** Also for a wrong method, or a rejected request. */
     @Test
     void eachDocumentedRouteIsCountedUnderItsOwnName() throws IOException {
-        String manual = Files.readString(Path.of("../docs/use/http.md"));
+        String manual = Files.readString(Path.of("../docs/server/http.md"));
         int begin = manual.indexOf("| route |");
         String table = manual.substring(begin, manual.indexOf("\n\n", begin));
         List<String> routes = new ArrayList<>();

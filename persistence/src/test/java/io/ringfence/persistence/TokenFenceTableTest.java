@@ -224,7 +224,7 @@ class TokenFenceTableTest {
     }
 
     private static List<String> documented() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "use/leases.md"));
+        String page = Files.readString(Path.of("..", "docs", "server/leases.md"));
         Matcher sql = Pattern.compile("(?ms)^```sql\n(.*?)^```$").matcher(page);
         assertThat(sql.find()).isTrue();
         return List.of(sql.group(1).split(";\n"));

@@ -215,7 +215,7 @@ class NginxTest extends ServedCommands {
     }
 
     private void startAsInTheManual(int... ports) throws IOException {
-        String page = Files.readString(Path.of("../docs/operate/proxies.md"));
+        String page = Files.readString(Path.of("../docs/server/proxies.md"));
         String shown = page.split("```nginx\n", 2)[1].split("```", 2)[0];
         start(
                 Pattern.compile("10\\.0\\.0\\.(\\d):8081")
