@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 public record BackupHeader(String group, Founding founding, Snapshot snapshot) {
     private static final String MAGIC = "ringfence backup 1\n";
 
-    /** The chunks of segments follow those of the snapshot's head (ADR 0084). */
+    /** The chunks of segments follow those of the snapshot's head (ADR 0009). */
     private static final String MAGIC_OF_SEGMENTS = "ringfence backup 2\n";
 
     private static final int BYTES_MAX = 1 << 20;

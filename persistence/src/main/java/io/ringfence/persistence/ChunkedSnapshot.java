@@ -34,7 +34,7 @@ public record ChunkedSnapshot(EntryId entryId, String digest, long bytes, int ch
     }
 
     /**
-     * Whether the chunks are the copy of a segment (ADR 0084). It has no entry, and its name in
+     * Whether the chunks are the copy of a segment (ADR 0009). It has no entry, and its name in
      * place of a digest.
      */
     public boolean isSegment() {

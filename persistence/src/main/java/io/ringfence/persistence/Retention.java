@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides when the state of a replica's actor is stored, and which journal rows are then deleted
- * (ADRs 0012 and 0054). Each actor has its own instance, and is its only caller.
+ * (ADR 0009). Each actor has its own instance, and is its only caller.
  *
  * <p>The state is usually stored as a {@link Checkpoint}, by another actor. The replica is
  * unresponsive while Akka stores a snapshot of it, so Akka's count-based retention is off.

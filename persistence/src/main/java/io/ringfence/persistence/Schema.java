@@ -140,7 +140,7 @@ public final class Schema {
     }
 
     /**
-     * Makes cleaning up cheap and even (ADR 0012). It needs no new version, which earlier releases
+     * Makes cleaning up cheap and even (ADR 0009). It needs no new version, which earlier releases
      * would reject. A table with options, with another owner, or with an application's rows is its
      * administrator's. Tuning is optional, so no failure of it stops the start.
      */

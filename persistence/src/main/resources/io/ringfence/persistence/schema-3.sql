@@ -1,4 +1,4 @@
--- Version 3: payloads of chunks may be in files. See ADR 0011.
+-- Version 3: payloads of chunks may be in files. See ADR 0009.
 
 -- Where the payload is, if not in the row, which has an empty one then: a path from the server's data directory on, and how many
 -- bytes it has.

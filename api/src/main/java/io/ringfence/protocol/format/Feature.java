@@ -23,7 +23,7 @@ public enum Feature {
     /** The log has the shape of the types (ADR 0072), and Kotlin's replies change their JSON. */
     SHAPES(4),
 
-    /** The journal compresses large appends (ADR 0012). */
+    /** The journal compresses large appends (ADR 0009). */
     COMPRESSION(4),
     /** The shape has builders, and says what a missing field of a Java class means (ADR 0072). */
     INITIAL_VALUES(5),
@@ -36,7 +36,7 @@ public enum Feature {
     /** A snapshot marker can purge what is left of earlier entries (ADR 0083). */
     PURGES(5),
 
-    /** Entities and their timers are in levels of segments, which snapshots share (ADR 0084). */
+    /** Entities and their timers are in levels of segments, which snapshots share (ADR 0009). */
     SEGMENTS(5),
 
     /** A message names the pair of keys between which it keeps its order (ADR 0069). */

@@ -39,7 +39,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Keeps the entities of an {@link EntityMachine} in segments, where they stay encoded (ADR 0084).
+ * Keeps the entities of an {@link EntityMachine} in segments, where they stay encoded (ADR 0009).
  */
 @SuppressWarnings("unchecked") // each state of that machine is an EntityMap
 public record EntityStorage(EntityFiles files) implements StateStorage {

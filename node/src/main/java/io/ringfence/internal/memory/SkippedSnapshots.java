@@ -5,7 +5,7 @@ import io.ringfence.protocol.log.LogLimit;
 import io.ringfence.protocol.log.SnapshotSkipping;
 
 /**
- * Which snapshots the replicas of this node skip, by its settings and its heap (ADR 0053).
+ * Which snapshots the replicas of this node skip, by its settings and its heap (ADR 0009).
  *
  * @param atMost the skipping policy while enough heap is free
  */

@@ -3,7 +3,7 @@ package io.ringfence.internal.replica;
 import java.time.Duration;
 
 /**
- * How long a replica waits before it writes a snapshot (ADR 0053). All replicas take a snapshot at
+ * How long a replica waits before it writes a snapshot (ADR 0009). All replicas take a snapshot at
  * the same entry. If they also wrote it at the same moment, no quorum would be at full speed.
  * Groups with an even load reach their snapshots together too, so they use most of the time until
  * the next.

@@ -5,7 +5,7 @@ import io.ringfence.protocol.Payload;
 import io.ringfence.protocol.log.ChunkRanges;
 
 /**
- * The segments that the heads in a replica's chunk store list (ADR 0084). Their chunks are numbered
+ * The segments that the heads in a replica's chunk store list (ADR 0009). Their chunks are numbered
  * after those of the head, which must be complete. Thread-safe. The first four methods block, and
  * fail with {@code ChunkFailure}.
  */

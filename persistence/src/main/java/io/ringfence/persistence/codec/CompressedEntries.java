@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * An append that is stored compressed (ADR 0012). The row has a checksum, the length of the plain
+ * An append that is stored compressed (ADR 0009). The row has a checksum, the length of the plain
  * row in four bytes, and the plain row as an LZ4 block. It is read as the event itself.
  */
 public record CompressedEntries(Event.EntriesAppended event) {

@@ -11,7 +11,7 @@ import java.util.function.IntSupplier;
 
 /**
  * Chooses the events that the journal stores compressed. Earlier releases cannot read such rows, so
- * they wait for their data format (ADR 0012).
+ * they wait for their data format (ADR 0009).
  */
 public final class Compression extends EventAdapter<Event, Object> {
     /** A smaller append has few repetitions. */

@@ -2,7 +2,7 @@ package io.ringfence.persistence.journal;
 
 /**
  * Spreads the deletion of journal rows over the time that it took to write them, so that the
- * database has an even load (ADR 0012). Times are of a monotonic clock.
+ * database has an even load (ADR 0009). Times are of a monotonic clock.
  *
  * @param startMillis when the newest rows became obsolete
  * @param endMillis when all obsolete rows should be deleted

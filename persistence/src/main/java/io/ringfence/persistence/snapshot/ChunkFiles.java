@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the contents of chunks in files of an embedded server's data directory, because PostgreSQL
- * writes large values twice, and again when they are removed (docs/adr/0011). Rows refer to the
+ * writes large values twice, and again when they are removed (docs/adr/0009). Rows refer to the
  * files; a file without a row is garbage.
  *
  * @param folder a folder in the server's data directory; if empty, payloads are stored in the rows

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The snapshots that a replica keeps: the newest, and the one before in case the newest is damaged
- * ({@code docs/adr/0016}).
+ * ({@code docs/adr/0009}).
  *
  * @param newest the log may be compacted up to it
  * @param before the log also reaches back to it; empty if the entries between the two exceed the

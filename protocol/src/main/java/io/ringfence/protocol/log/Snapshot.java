@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param content the digest of all chunks in order
  * @param chunks the number of chunks, which are numbered from 0
  * @param bytes the total size of all chunks
- * @param segmented whether most chunks belong to segments, which other snapshots share (ADR 0084)
+ * @param segmented whether most chunks belong to segments, which other snapshots share (ADR 0009)
  * @param copyOf the replica from which this state, or an earlier one that it was computed from, was
  *     copied before a quorum had confirmed it; empty otherwise (ADR 0059)
  */

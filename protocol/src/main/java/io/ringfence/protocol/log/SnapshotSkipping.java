@@ -4,7 +4,7 @@ import io.ringfence.protocol.Index;
 import io.ringfence.protocol.SnapshotSettings;
 
 /**
- * Skips snapshots that would cost more than the entries that they replace (ADR 0053). The remaining
+ * Skips snapshots that would cost more than the entries that they replace (ADR 0009). The remaining
  * positions are a subset of {@link SnapshotPositions}. Any two spacings share at least every third
  * position of the wider one, so replicas can still compare their snapshots.
  *

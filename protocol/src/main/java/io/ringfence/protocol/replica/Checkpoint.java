@@ -1,7 +1,7 @@
 package io.ringfence.protocol.replica;
 
 /**
- * A state from which a replica recovers without the journal rows up to an event (ADR 0054). It
+ * A state from which a replica recovers without the journal rows up to an event (ADR 0009). It
  * already includes a snapshot that a later event records, so events must be applied with {@link
  * ReplicaState#replay}.
  *

@@ -15,7 +15,7 @@ import java.util.Set;
 
 /**
  * Restores the state machine at startup from the newest snapshot, or from the previous one if the
- * newest is damaged. If both are, the replica has to be rebuilt ({@code docs/adr/0016}).
+ * newest is damaged. If both are, the replica has to be rebuilt ({@code docs/adr/0009}).
  */
 final class ReplicaRestore {
     private final ReplicaSnapshots snapshots;

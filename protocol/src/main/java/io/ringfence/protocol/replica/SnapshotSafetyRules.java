@@ -21,7 +21,7 @@ public abstract class SnapshotSafetyRules {
         return true;
     }
 
-    /** The snapshots to keep. The previous one is a fallback for the newest (docs/adr/0016). */
+    /** The snapshots to keep. The previous one is a fallback for the newest (docs/adr/0009). */
     List<SnapshotId> named(KeptSnapshots kept) {
         return kept.ids();
     }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The segments on a simulated disk, which snapshots share (ADR 0084). A snapshot's position
+ * The segments on a simulated disk, which snapshots share (ADR 0009). A snapshot's position
  * determines its segments: the first ones change seldom, and the last one with almost every
  * snapshot.
  */

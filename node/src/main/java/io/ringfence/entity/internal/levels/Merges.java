@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The rules that turn changes into levels (ADR 0084). A step is due at a certain change, whenever
+ * The rules that turn changes into levels (ADR 0009). A step is due at a certain change, whenever
  * it is run, so replicas that take their snapshots at different entries write the same segments.
  * Not thread-safe.
  */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The stored values of a partition's entities by id, and their timers: recent changes in the heap,
- * over the replica's current {@link EntityTable} (ADR 0084). A value is immutable and thread-safe.
+ * over the replica's current {@link EntityTable} (ADR 0009). A value is immutable and thread-safe.
  *
  * <p>The changes are counted. The heap has those after some count, the floor. Every table whose
  * count lies between the floor and this value's count gives the same results. With any other table,

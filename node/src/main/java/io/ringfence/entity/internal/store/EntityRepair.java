@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens a replica's newest snapshot, and mends its segments from their {@link SegmentCopies}, or
  * else from {@link PeerSegments}. Only if no peer can help do the rules learn that the snapshot is
- * lost (ADR 0016). Thread-safe.
+ * lost (ADR 0009). Thread-safe.
  */
 public final class EntityRepair {
     private static final Logger LOG = LoggerFactory.getLogger(EntityRepair.class);
